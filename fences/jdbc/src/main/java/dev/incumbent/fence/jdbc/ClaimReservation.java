@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.fence.jdbc.internal.connections.ReservedConnection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Executor;

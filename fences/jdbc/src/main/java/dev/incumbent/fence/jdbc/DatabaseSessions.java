@@ -2,6 +2,10 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
+import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
+import dev.incumbent.fence.jdbc.internal.drivers.PgpoolProbe;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.FencingAction;
 import dev.incumbent.fencing.FencingTarget;
 import dev.incumbent.fencing.GrantId;

@@ -2,6 +2,10 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Names;
+import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;
+import dev.incumbent.fence.jdbc.internal.datasource.JtaTaskChecks;
+import dev.incumbent.fence.jdbc.internal.datasource.ThreadTransactions;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.TokenSpace;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * The fence rows of each election that writes through a data source. Usually there is one, and the
@@ -25,7 +30,8 @@ import javax.sql.DataSource;
  *
  * <p>Threads: thread-safe.
  */
-final class ElectionRows {
+@ApiStatus.Internal
+public final class ElectionRows {
   private static final int ROWS_OF_EXCLUSIVE_LOCKS = 4;
 
   private final JdbcFence table;
@@ -46,15 +52,15 @@ final class ElectionRows {
     this.jtaTasks = new JtaTaskChecks(application, this);
   }
 
-  JtaTaskChecks jtaTasks() {
+  public JtaTaskChecks jtaTasks() {
     return jtaTasks;
   }
 
-  ThreadTransactions transactions() {
+  public ThreadTransactions transactions() {
     return transactions;
   }
 
-  AtomicBoolean hasWarnedOfLateLock() {
+  public AtomicBoolean hasWarnedOfLateLock() {
     return hasWarnedOfLateLock;
   }
 
@@ -84,7 +90,7 @@ final class ElectionRows {
   }
 
   /** Whether this leadership, or a later one of its election, has claimed through this object. */
-  boolean hasClaimed(Leadership leadership) {
+  public boolean hasClaimed(Leadership leadership) {
     return claimed.getOrDefault(leadership.space(), 0L) >= leadership.token().value();
   }
 
@@ -92,7 +98,7 @@ final class ElectionRows {
    * Returns a row for a transaction to lock. If none is free, returns the first row, and the
    * transaction waits for its lock.
    */
-  ElectionRow take(Connection connection, FencedWriter writer) throws SQLException {
+  public ElectionRow take(Connection connection, FencedWriter writer) throws SQLException {
     String election = writer.space().election().value();
     if (!table.dialect(connection).locksExclude()) {
       return new ElectionRow(table.transactions(election, writer), "");
@@ -107,24 +113,25 @@ final class ElectionRows {
   }
 
   /** Whether the connection's database may have the leadership's claim. Costs no statement. */
-  boolean canCheck(Connection connection, Leadership leadership) throws SQLException {
+  public boolean canCheck(Connection connection, Leadership leadership) throws SQLException {
     return hasClaimed(leadership) && table.isKnownProduct(connection);
   }
 
   /** Tasks lock a row only while they commit, so on H2 they share the last one that is free. */
-  FencedTransaction forTask(Connection connection, Leadership leadership) throws SQLException {
+  public FencedTransaction forTask(Connection connection, Leadership leadership)
+      throws SQLException {
     String election = leadership.space().election().value();
     Stream<String> scopes = dialect(connection).locksExclude() ? further(election) : Stream.empty();
     String scope = scopes.filter(it -> !locked.contains(it)).reduce(election, (one, next) -> next);
     return table.transactions(scope, FencedWriter.of(leadership));
   }
 
-  FenceDialect dialect(Connection connection) throws SQLException {
+  public FenceDialect dialect(Connection connection) throws SQLException {
     return table.dialect(connection);
   }
 
   /** Frees the row once its transaction has ended. */
-  void giveBack(ElectionRow row) {
+  public void giveBack(ElectionRow row) {
     locked.remove(row.scope());
   }
 
@@ -140,5 +147,5 @@ final class ElectionRows {
    *
    * @param scope the row's key if the use is exclusive, or empty
    */
-  record ElectionRow(FencedTransaction fence, String scope) {}
+  public record ElectionRow(FencedTransaction fence, String scope) {}
 }

@@ -2,6 +2,13 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.fence.jdbc.internal.claims.ClaimReceipts;
+import dev.incumbent.fence.jdbc.internal.claims.ClaimSurvey;
+import dev.incumbent.fence.jdbc.internal.claims.ClaimTurn;
+import dev.incumbent.fence.jdbc.internal.claims.HolderEviction;
+import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
+import dev.incumbent.fence.jdbc.internal.connections.FailoverWatch;
+import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -16,6 +23,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: thread-safe.
  */
-final class FenceDatabase {
+@ApiStatus.Internal
+public final class FenceDatabase {
   private static final Logger LOG = System.getLogger(FailoverWatch.class.getName());
 
   private final AtomicBoolean hasCheckedTimeouts = new AtomicBoolean();
@@ -36,10 +45,10 @@ final class FenceDatabase {
   private final DialectSource dialects;
   private final FailoverWatch failover;
   private final ClaimSurvey survey;
-  final ClaimReceipts receipts;
+  public final ClaimReceipts receipts;
 
   /** The evictions that are waiting for a search for holders, and the time of its start. */
-  final Map<HolderEviction, Long> searches = new ConcurrentHashMap<>();
+  public final Map<HolderEviction, Long> searches = new ConcurrentHashMap<>();
 
   /** Reused by frequent claims. Idle threads exit, because a fence is never closed. */
   private final ExecutorService threads;
@@ -56,23 +65,23 @@ final class FenceDatabase {
     this.failover = new FailoverWatch(config, dialects, threads);
   }
 
-  DialectSource dialects() {
+  public DialectSource dialects() {
     return dialects;
   }
 
-  FailoverWatch failover() {
+  public FailoverWatch failover() {
     return failover;
   }
 
-  ClaimSurvey survey() {
+  public ClaimSurvey survey() {
     return survey;
   }
 
-  ClaimTurn newTurn() {
+  public ClaimTurn newTurn() {
     return new ClaimTurn(claimTurns);
   }
 
-  ExecutorService threads() {
+  public ExecutorService threads() {
     return threads;
   }
 
@@ -92,18 +101,18 @@ final class FenceDatabase {
   }
 
   /** A watched connection in autocommit mode. */
-  BorrowedConnection borrow(DataSource source) throws SQLException {
+  public BorrowedConnection borrow(DataSource source) throws SQLException {
     return prepare(failover.connect(source));
   }
 
   /** A connection on which to claim or move a fence row. */
-  BorrowedConnection borrowForChange() throws SQLException, InterruptedException {
+  public BorrowedConnection borrowForChange() throws SQLException, InterruptedException {
     ClaimReservation open = openReservation();
     return open == null ? borrow(config.claims()) : prepare(open.change().borrow());
   }
 
   /** A connection on which to end the sessions that hold a row. */
-  BorrowedConnection borrowForEviction() throws SQLException, InterruptedException {
+  public BorrowedConnection borrowForEviction() throws SQLException, InterruptedException {
     ClaimReservation open = openReservation();
     return open == null ? borrow(config.claims()) : prepare(open.eviction().borrow());
   }
@@ -145,7 +154,7 @@ final class FenceDatabase {
   }
 
   /** Returns false if no thread could be started; a later attempt may succeed. */
-  static boolean tryExecute(Executor threads, Runnable task) {
+  public static boolean tryExecute(Executor threads, Runnable task) {
     try {
       threads.execute(task);
       return true;

@@ -34,11 +34,4 @@ public record FencedWriter(
   public WriterIdentity identity() {
     return new WriterIdentity(space, token, grant, remaining);
   }
-
-  /** Gives up the leadership that this writer was created from, if any. */
-  void giveUp(String why) {
-    if (remaining instanceof TimeLeft left) {
-      left.leadership().giveUp(why);
-    }
-  }
 }

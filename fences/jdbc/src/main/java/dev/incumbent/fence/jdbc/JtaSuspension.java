@@ -1,5 +1,7 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.fence.jdbc.internal.connections.ConnectionLoan;
+import dev.incumbent.fence.jdbc.internal.connections.JtaEnlistment;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -39,7 +41,7 @@ public final class JtaSuspension implements AutoCloseable {
   }
 
   /** Returns the calling thread's transaction, or null if it has none. */
-  static @Nullable Object findTransaction(DataSource pool) {
+  public static @Nullable Object findTransaction(DataSource pool) {
     return managers(pool).stream()
         .flatMap(each ->
             Stream.of("getTransaction", "getCompositeTransaction")

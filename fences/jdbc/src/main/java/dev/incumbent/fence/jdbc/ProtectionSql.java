@@ -1,6 +1,8 @@
 package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.fence.jdbc.TableProtection.Operation;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceQueue;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

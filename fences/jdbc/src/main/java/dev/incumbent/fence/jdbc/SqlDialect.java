@@ -2,6 +2,8 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
@@ -68,16 +70,7 @@ public enum SqlDialect {
 
   /** For the table in the connection's current schema. */
   FenceDialect dialect() {
-    return dialect(Optional.empty());
-  }
-
-  FenceDialect dialect(Optional<String> schema) {
-    return switch (this) {
-      case POSTGRESQL -> new PostgresFenceDialect(schema);
-      case H2 -> new H2FenceDialect(schema);
-      case SQLITE -> new SqliteFenceDialect(schema);
-      case MYSQL, MARIADB -> new MysqlFenceDialect(schema, this == MARIADB);
-    };
+    return DialectSource.create(this, Optional.empty());
   }
 
   private void requireVersion(Connection connection, int major) throws SQLException {

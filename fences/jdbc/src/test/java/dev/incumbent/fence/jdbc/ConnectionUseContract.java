@@ -10,6 +10,7 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;

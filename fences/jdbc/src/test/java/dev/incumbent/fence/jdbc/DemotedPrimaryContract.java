@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.alibaba.druid.pool.DruidDataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.testing.Await;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.fence.jdbc.JdbcScript.Call;
 import dev.incumbent.fence.jdbc.JdbcScript.Kind;
+import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

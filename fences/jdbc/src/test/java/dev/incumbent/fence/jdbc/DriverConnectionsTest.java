@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import io.agroal.api.AgroalDataSource;

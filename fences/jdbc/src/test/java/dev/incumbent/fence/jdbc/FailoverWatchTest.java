@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
+import dev.incumbent.fence.jdbc.internal.connections.FailoverWatch;
+import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
+import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PgBouncer;

@@ -10,6 +10,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.TokenSpace;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.fence.jdbc.internal.drivers.HikariPools;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.fence.jdbc.internal.connections.ConnectionLoan;
+import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import static dev.incumbent.fence.jdbc.DeadlockRival.execute;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

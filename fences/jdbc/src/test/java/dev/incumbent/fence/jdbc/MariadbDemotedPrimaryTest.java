@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.testing.MysqlServer;
 import java.sql.Connection;

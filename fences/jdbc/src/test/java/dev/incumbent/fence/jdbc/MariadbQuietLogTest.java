@@ -2,6 +2,8 @@ package dev.incumbent.fence.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;

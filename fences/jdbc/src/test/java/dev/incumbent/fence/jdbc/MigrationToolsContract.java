@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

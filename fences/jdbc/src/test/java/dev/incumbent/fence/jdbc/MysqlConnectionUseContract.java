@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.OutcomeUnknownException;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

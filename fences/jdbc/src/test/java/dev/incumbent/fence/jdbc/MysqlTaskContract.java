@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;

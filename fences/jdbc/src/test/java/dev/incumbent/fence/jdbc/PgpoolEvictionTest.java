@@ -2,6 +2,8 @@ package dev.incumbent.fence.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.fence.jdbc.internal.drivers.PgpoolProbe;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.Pgpool;
 import dev.incumbent.testing.PostgresServer;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.fence.jdbc.internal.claims.ClaimSurvey;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceQueue;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceTable;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.TokenSpace;

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
 import java.sql.ResultSet;

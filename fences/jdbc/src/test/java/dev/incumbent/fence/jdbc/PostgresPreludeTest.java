@@ -148,7 +148,8 @@ final class PostgresPreludeTest {
   @CsvSource({"SAVEPOINT a|LOCK {}|LOCK {}, 1", "LOCK {}; SELECT 1, 1", "SELECT 1|LOCK {}, 0"})
   void warnsOnceIfOnlyTheCheckHasFixedTheSnapshot(String statements, int count) throws Exception {
     List<String> warnings = new CopyOnWriteArrayList<>();
-    var log = java.util.logging.Logger.getLogger(TransactionPrelude.class.getName());
+    String logger = "dev.incumbent.fence.jdbc.internal.datasource.TransactionPrelude";
+    var log = java.util.logging.Logger.getLogger(logger);
     log.setFilter(it -> !warnings.add(it.getMessage()));
     try {
       leader.run(statements.split("\\|"));

@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.kit.fence.FenceUnderTest;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fence.jdbc.TableProtection.Operation;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Writer;

@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.fence.jdbc.internal.connections.ReservedConnection;
 import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;

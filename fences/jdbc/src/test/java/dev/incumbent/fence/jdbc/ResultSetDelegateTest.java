@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.fence.jdbc.internal.GeneratedResultSet;
 import dev.incumbent.fence.jdbc.internal.ResultSetDelegate;
+import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;

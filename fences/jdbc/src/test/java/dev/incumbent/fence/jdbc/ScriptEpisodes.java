@@ -4,6 +4,7 @@ import static dev.incumbent.fence.jdbc.DeadlockRival.execute;
 
 import dev.incumbent.fence.jdbc.JdbcScript.Call;
 import dev.incumbent.fence.jdbc.JdbcScript.Kind;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

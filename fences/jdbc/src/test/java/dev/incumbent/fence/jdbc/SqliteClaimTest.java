@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.fence.jdbc.internal.claims.HolderEviction;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
 import java.io.OutputStream;

@@ -9,6 +9,7 @@ import com.alibaba.druid.wall.WallFilter;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.io.InputStream;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.fence.jdbc.TableProtection.Operation;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.testing.PgBouncer;
 import dev.incumbent.testing.ServerProgram;
 import java.nio.file.Files;

@@ -14,6 +14,7 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.internal.SqlCommands;
 import dev.incumbent.fencing.internal.StatementObservers;

@@ -1,4 +1,7 @@
-/** Classes of the JDBC fence that must be public. They are not API. */
+/**
+ * What the JDBC fence's packages and other modules share, such as its error messages in {@code
+ * FenceRefusals}. It is not API.
+ */
 @ApiStatus.Internal
 @NullMarked
 package dev.incumbent.fence.jdbc.internal;

@@ -1,0 +1,17 @@
+/**
+ * Decides how a fence row is raised by a claim or a move: how long to wait for it, and which
+ * sessions to terminate if they hold it. It works on borrowed connections, never in the
+ * application's transaction. It may use {@code connections}, {@code dialects} and {@code drivers}.
+ *
+ * <p>Start with {@code ChangeRun}, which applies a {@code FenceChange} within a deadline: {@code
+ * ChangeAttempt} updates the row, while {@code HolderEviction} terminates the sessions that block
+ * it. {@code ClaimSurvey} finds out which sessions a claim may terminate. {@code ClaimReceipts}
+ * recognizes a claim that came with its grant, and {@code ClaimConfirmation} reads whether a claim
+ * is still the latest.
+ */
+@ApiStatus.Internal
+@NullMarked
+package dev.incumbent.fence.jdbc.internal.claims;
+
+import org.jetbrains.annotations.ApiStatus;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,145 @@
+package dev.incumbent.fence.jdbc.internal.datasource;
+
+import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.fence.jdbc.ElectionRows;
+import dev.incumbent.fence.jdbc.JtaSuspension;
+import dev.incumbent.fence.jdbc.internal.connections.ConnectionLoan;
+import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
+import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the JTA transactions of tasks, whose commits bypass the connection. The {@link TaskCheck}
+ * runs in a {@code Synchronization}. A transaction that is already completing, as in Hibernate's
+ * last flush, may accept none, and is checked immediately.
+ *
+ * <p>Threads: thread-safe. Each transaction is used by one thread at a time.
+ */
+@SuppressWarnings("ReferenceEquality")
+public final class JtaTaskChecks {
+  private final DataSource pool;
+  private final ElectionRows rows;
+  private final Map<Object, Completion> open = new ConcurrentHashMap<>();
+
+  public JtaTaskChecks(DataSource pool, ElectionRows rows) {
+    this.pool = pool;
+    this.rows = rows;
+  }
+
+  /** Has the thread's JTA transaction checked for these tasks; returns false if there is none. */
+  boolean join(Connection connection, Lineage tasks) throws SQLException {
+    Object transaction = JtaSuspension.findTransaction(pool);
+    if (transaction == null) {
+      return false;
+    }
+    Completion completion = open.get(transaction);
+    if (completion == null) {
+      open.values().removeIf(Completion::isOver);
+      completion = new Completion(transaction);
+      open.put(transaction, completion);
+    }
+    completion.add(connection, tasks);
+    return true;
+  }
+
+  /** Atomikos ends the branch of a connection that is closed, and MySQL cannot resume it. */
+  void beforeClose(Connection connection) throws SQLException {
+    if (open.isEmpty() || !DriverProxy.isOf("com.atomikos.", connection)) {
+      return;
+    }
+    Object transaction = JtaSuspension.findTransaction(pool);
+    Completion completion = transaction == null ? null : open.get(transaction);
+    if (completion != null
+        && connection == completion.latest
+        && rows.dialect(connection) instanceof MysqlFenceDialect) {
+      completion.check.check(connection, completion.tasks.leaderships(), true);
+    }
+  }
+
+  /** The {@code Synchronization} of javax, Jakarta or Atomikos. */
+  private final class Completion implements InvocationHandler {
+    private final Object transaction;
+    private final TaskCheck check = new TaskCheck(rows, this::isOver);
+    private final boolean isRegistered;
+    private Lineage tasks = Lineage.NONE;
+    private @Nullable Connection latest;
+    private boolean isCompleting;
+
+    Completion(Object transaction) {
+      this.transaction = transaction;
+      this.isRegistered = tryRegister();
+    }
+
+    private boolean tryRegister() {
+      for (Method method : transaction.getClass().getMethods()) {
+        if (method.getName().equals("registerSynchronization") && method.trySetAccessible()) {
+          Class<?>[] type = method.getParameterTypes();
+          try {
+            method.invoke(
+                transaction, Proxy.newProxyInstance(type[0].getClassLoader(), type, this));
+            return true;
+          } catch (ReflectiveOperationException e) {
+            return false;
+          }
+        }
+      }
+      return false;
+    }
+
+    void add(Connection connection, Lineage more) throws SQLException {
+      latest = connection;
+      tasks = tasks.with(more);
+      if (isCompleting || !isRegistered) {
+        check.check(connection, tasks.leaderships(), true);
+      }
+    }
+
+    /** Only for one that no {@code afterCompletion} ends. */
+    boolean isOver() {
+      return !isRegistered && ConnectionLoan.findIsFinished(transaction).orElse(true);
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] args)
+        throws ReflectiveOperationException {
+      switch (method.getName()) {
+        case "beforeCompletion" -> beforeCompletion();
+        case "afterCompletion" -> {
+          open.remove(transaction);
+          check.close();
+        }
+        case "equals" -> {
+          return args != null && args[0] == proxy;
+        }
+        default -> {
+          return method.invoke(this, args);
+        }
+      }
+      return null;
+    }
+
+    /** An exception rolls the transaction back. The pool lends its enlisted connection again. */
+    private void beforeCompletion() {
+      isCompleting = true;
+      try {
+        if (latest != null && !latest.isClosed()) {
+          check.check(latest, tasks.leaderships(), true);
+        } else if (!tasks.leaderships().stream().allMatch(check::needsNoCheck)) {
+          try (Connection again = pool.getConnection()) {
+            check.check(again, tasks.leaderships(), true);
+          }
+        }
+      } catch (SQLException e) {
+        throw new IllegalStateException("The fence could not check a task's transaction.", e);
+      }
+    }
+  }
+}

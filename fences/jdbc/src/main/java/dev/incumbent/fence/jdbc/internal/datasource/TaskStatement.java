@@ -1,0 +1,136 @@
+package dev.incumbent.fence.jdbc.internal.datasource;
+
+import dev.incumbent.fence.jdbc.internal.datasource.TransactionTasks.PartialFailure;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
+import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
+import dev.incumbent.fencing.internal.SqlCommands;
+import java.lang.reflect.Method;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One execution of a statement whose task has a valid lease. It chooses when to check the task, so
+ * that the check covers whatever the statement commits (S-3).
+ *
+ * <p>Threads: not thread-safe.
+ */
+final class TaskStatement {
+  private final StatementCalls calls;
+  private final FencedConnection connection;
+  private final ConnectionTransaction transaction;
+  private final TransactionTasks tasks;
+  private final List<String> commands;
+  private final Method method;
+  private final @Nullable Object @Nullable [] args;
+
+  TaskStatement(
+      StatementCalls calls,
+      List<String> commands,
+      Method method,
+      @Nullable Object @Nullable [] args) {
+    this.calls = calls;
+    this.connection = calls.connection;
+    this.transaction = connection.transaction;
+    this.tasks = transaction.tasks;
+    this.commands = commands;
+    this.method = method;
+    this.args = args;
+  }
+
+  @Nullable Object execute(int batchSize) throws Throwable {
+    if (!tasks.canCheck()) {
+      return runUnchecked();
+    }
+    FenceDialect dialect = connection.rows.dialect(connection.target);
+    String sql = String.join(";\n", commands);
+    boolean isDefinition = commands.stream().anyMatch(dialect::commitsImplicitly);
+    boolean isControl = SqlCommands.controlsTransaction(sql);
+    if (!transaction.isInAutocommit()) {
+      return executeInTransaction(isDefinition || isControl);
+    }
+    boolean isOne = !SqlCommands.mayBeScript(sql);
+    if (isOne
+        && (isControl || SqlCommands.isTransactionSetting(sql) || SqlCommands.isPragma(sql))) {
+      // It writes nothing, and would act differently in a transaction.
+      return runUnchecked();
+    }
+    boolean isPostgres = dialect instanceof PostgresFenceDialect;
+    boolean isMysql = dialect instanceof MysqlFenceDialect;
+    boolean canRepeat =
+        !isMysql && !calls.batch.hasStream && (!isBatch() || calls.prepared.isEmpty());
+    boolean staysOpen = isControl && SqlCommands.leavesTransactionOpen(sql);
+    if (isDefinition
+        || staysOpen
+        || (isPostgres ? !canRepeat && SqlCommands.isCall(sql) : isControl)
+        // A check after it would replace the result of FOUND_ROWS().
+        || (isMysql && sql.toUpperCase(Locale.ROOT).contains("SQL_CALC_FOUND_ROWS"))) {
+      tasks.checkNow();
+      Object result = runUnchecked();
+      if (staysOpen) {
+        transaction.noteBegunByCommand();
+      }
+      return result;
+    }
+    if (!isPostgres && SqlCommands.isCall(sql)) {
+      // The procedure may commit by itself, before the check that follows it.
+      tasks.checkNow();
+    }
+    connection.warnings.clear();
+    KeptWarnings kept = isMysql ? connection.warnings : null;
+    Object streamed = kept == null ? null : calls.tryStream(null, sql, method, args);
+    if (streamed != null) {
+      return streamed;
+    }
+    return executeAlone(sql, kept, canRepeat, batchSize);
+  }
+
+  private @Nullable Object executeInTransaction(boolean mayCommit) throws Throwable {
+    try {
+      if (tasks.mayCommitUnseen()) {
+        tasks.checkNow();
+      } else if (mayCommit) {
+        return tasks.executeCommitting(commands, this::runUnchecked);
+      }
+      return runUnchecked();
+    } catch (SQLException e) {
+      tasks.noteFailure(e);
+      throw e;
+    }
+  }
+
+  private @Nullable Object executeAlone(
+      String sql, @Nullable KeptWarnings kept, boolean canRepeat, int batchSize) throws Throwable {
+    try {
+      return new AutocommitCall(connection.target, calls.statement, method, args, kept)
+          .execute(transaction, null, commands, calls.batch.hasStream);
+    } catch (PartialFailure e) {
+      throw Objects.requireNonNull(e.getCause());
+    } catch (SQLException e) {
+      List<String> parts = SqlCommands.split(sql);
+      boolean hasCommitted =
+          parts.stream().limit(Math.max(0, parts.size() - 1)).anyMatch(SqlCommands::commits);
+      if (!SqlStates.needsAutocommit(e) || !canRepeat || hasCommitted) {
+        throw isBatch() ? AutocommitCall.undone(e, batchSize) : e;
+      }
+      // It has been rolled back, and runs again with only the lease.
+      for (String entry : isBatch() ? commands : List.<String>of()) {
+        calls.statement.addBatch(entry);
+      }
+      var _ = tasks.note("");
+      return runUnchecked();
+    }
+  }
+
+  private boolean isBatch() {
+    return method.getName().endsWith("Batch");
+  }
+
+  private @Nullable Object runUnchecked() throws Throwable {
+    return calls.execute(null, commands, method, args);
+  }
+}

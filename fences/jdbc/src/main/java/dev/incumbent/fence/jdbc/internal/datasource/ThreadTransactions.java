@@ -1,0 +1,75 @@
+package dev.incumbent.fence.jdbc.internal.datasource;
+
+import dev.incumbent.fencing.internal.SqlCommands;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The transactions of the connections that each thread has taken from one data source and not
+ * closed. They are referenced weakly, so a connection that is never closed is not retained.
+ *
+ * <p>Threads: safe for use by any thread; each sees only its own.
+ */
+public final class ThreadTransactions {
+  /** A thread with more is probably filling a pool for others, so its oldest entry is dropped. */
+  private static final int MAX_TRACKED = 64;
+
+  @SuppressWarnings("ThreadLocalUsage") // One per data source, which is long-lived.
+  private final ThreadLocal<List<WeakReference<ConnectionTransaction>>> taken =
+      ThreadLocal.withInitial(ArrayList::new);
+
+  void add(ConnectionTransaction transaction) {
+    List<WeakReference<ConnectionTransaction>> own = taken.get();
+    own.removeIf(reference -> {
+      ConnectionTransaction earlier = reference.get();
+      return earlier == null || earlier.isClosed();
+    });
+    if (own.size() == MAX_TRACKED) {
+      own.remove(0);
+    }
+    own.add(new WeakReference<>(transaction));
+  }
+
+  public boolean anyOpen() {
+    return taken.get().stream()
+        .map(WeakReference::get)
+        .anyMatch(it -> it != null && it.isOpen() && !it.end().isCallingListeners());
+  }
+
+  /**
+   * Whether a connection has only read since its commit or rollback. Spring calls a transaction's
+   * listeners in that state, before it restores autocommit.
+   */
+  static final class End {
+    private static final String SPRING_CALLBACKS =
+        "org.springframework.transaction.support.TransactionSynchronizationUtils";
+
+    private boolean isReached;
+
+    /**
+     * Only the starter keeps a lock's body off this connection. Other code could use it there, and
+     * read from a snapshot that is older than the lock.
+     */
+    private boolean isCallingListeners() {
+      return isReached
+          && StackWalker.getInstance()
+              .walk(all ->
+                  all.anyMatch(it ->
+                      it.getClassName().equals(SPRING_CALLBACKS)
+                          && it.getMethodName().startsWith("invokeAfter")));
+    }
+
+    void noteCall(String method, boolean hasArguments) {
+      switch (method) {
+        case "commit", "rollback" -> isReached = !hasArguments;
+        case "setAutoCommit" -> isReached = false;
+        default -> {}
+      }
+    }
+
+    void noteStatement(String sql) {
+      isReached = isReached && SqlCommands.isQuery(sql);
+    }
+  }
+}

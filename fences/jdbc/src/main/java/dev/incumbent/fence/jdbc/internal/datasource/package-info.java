@@ -1,0 +1,18 @@
+/**
+ * Decides <i>when</i> the application's own JDBC calls are checked: which leaderships and tasks a
+ * statement belongs to, and where its transaction starts and ends. These are the proxies behind a
+ * {@code FencedDataSource}'s connections. They may use every other package, and leave the verdict
+ * on a fence row to {@code check}.
+ *
+ * <p>Start with {@code FencedConnection}, which finds each statement's leaderships ({@code
+ * NestedWriters}), and {@code ConnectionTransaction}, which has the state table of a transaction.
+ * In autocommit mode, a statement is an {@code AutocommitCall} or a {@code StreamedQuery}. {@code
+ * TransactionTasks} checks the tasks that a leader has started, {@code DriverSession} finds work
+ * that has bypassed the proxies, and {@code AuditedStatements} reports to audits.
+ */
+@ApiStatus.Internal
+@NullMarked
+package dev.incumbent.fence.jdbc.internal.datasource;
+
+import org.jetbrains.annotations.ApiStatus;
+import org.jspecify.annotations.NullMarked;

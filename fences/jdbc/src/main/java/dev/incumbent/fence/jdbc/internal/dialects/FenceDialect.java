@@ -1,0 +1,383 @@
+package dev.incumbent.fence.jdbc.internal.dialects;
+
+import dev.incumbent.fence.jdbc.FenceRecord;
+import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
+import dev.incumbent.fencing.GrantId;
+import dev.incumbent.fencing.internal.SqlCommands;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.sql.Wrapper;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The SQL and behaviour that differ between databases.
+ *
+ * <p>Threads: thread-safe; one instance serves all connections of a fence. Every method blocks on
+ * the database.
+ */
+public sealed interface FenceDialect
+    permits PostgresFenceDialect, H2FenceDialect, SqliteFenceDialect, MysqlFenceDialect {
+  /**
+   * MySQL ends a search for holders after this time. One that takes longer has probably lost its
+   * connection.
+   */
+  long SEARCH_MILLIS = 10_000;
+
+  /** The table, in the schema that this instance was created for. */
+  FenceTable table();
+
+  /** The statement that creates the table if it does not exist. */
+  default String ddl() {
+    return table().sql(FenceTable.DDL);
+  }
+
+  /** The server's own name and version. */
+  String version(Connection connection) throws SQLException;
+
+  /** Whether the version is the real product's, rather than a wire-compatible database's. */
+  default boolean isGenuine(String version) {
+    return true;
+  }
+
+  /**
+   * Locks the fence row against claims until the transaction ends, then reads it. The limit applies
+   * only where {@link #limitsIdling}.
+   *
+   * @param grant the writer's own (S-6), which the transaction presents to protected tables
+   */
+  LockedFence hold(Connection connection, String scope, GrantId grant, IdleLimit idle)
+      throws SQLException;
+
+  /**
+   * Like {@link #hold}, but a read-only transaction only reads the row: it has no writes to fence,
+   * and some databases do not let it lock a row.
+   *
+   * @param mayBeReadOnly whether the transaction may be read-only without the driver's knowledge
+   */
+  default LockedFence holdOrRead(
+      Connection connection, String scope, GrantId grant, IdleLimit idle, boolean mayBeReadOnly)
+      throws SQLException {
+    return hold(connection, scope, grant, idle);
+  }
+
+  /**
+   * Like {@link #holdOrRead}, for a transaction that consists of one {@linkplain
+   * SqlCommands#isDataStatement data statement} and is rolled back if that fails. It cannot end
+   * unnoticed, so it needs no marker for {@link #isStillHeld}.
+   */
+  default LockedFence holdForOneStatement(
+      Connection connection, String scope, GrantId grant, IdleLimit idle) throws SQLException {
+    return holdOrRead(connection, scope, grant, idle, false);
+  }
+
+  /**
+   * Like {@link #hold}, directly before the commit of a task's transaction, which needs no marker.
+   *
+   * @return empty if this session cannot lock the row, as on a replica or in another database. The
+   *     transaction can still commit
+   */
+  default Optional<FenceRecord> holdForTask(
+      Connection connection, String scope, GrantId grant, IdleLimit idle, TaskLock lock)
+      throws SQLException {
+    try {
+      // SQLite's writer has the file's only lock already, and a reader must not wait for it.
+      return lock == TaskLock.NEVER
+              || (lock == TaskLock.IF_WRITTEN && this instanceof SqliteFenceDialect)
+          ? table().read(connection, scope)
+          : holdForOneStatement(connection, scope, grant, idle).row();
+    } catch (SQLException e) {
+      if (SqlStates.isOutOfReach(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Whether {@link #hold} can set a timeout after which the server ends an idle transaction. */
+  default boolean limitsIdling() {
+    return false;
+  }
+
+  /** Which sessions a claim on this connection can end. Does not need the table. */
+  EvictionReach evictionReach(Connection claims) throws SQLException;
+
+  /**
+   * Other users that are connected now and could claim, but could not end a session of this
+   * connection's user. They may be other replicas.
+   */
+  default List<String> blockedPeers(Connection claims) throws SQLException {
+    return List.of();
+  }
+
+  /** The schema in which this connection looks for the unqualified table; empty if unknown. */
+  default String tableSchema(Connection connection) throws SQLException {
+    return "";
+  }
+
+  /**
+   * Other schemas with a table of the same name, if the connection's search path was left to the
+   * server, where it can differ from replica to replica.
+   */
+  default List<String> rivalSchemas(Connection connection) throws SQLException {
+    return List.of();
+  }
+
+  /** Whether the lock of {@link #hold} is exclusive, so that transactions cannot share a row. */
+  default boolean locksExclude() {
+    return false;
+  }
+
+  /** Whether the statement commits, and so releases the lock, before it takes effect. */
+  default boolean commitsImplicitly(String sql) {
+    return false;
+  }
+
+  /** Whether a change of the isolation level commits the open transaction. */
+  default boolean commitsAtIsolationChange() {
+    return false;
+  }
+
+  /**
+   * Whether the transaction of {@code held} is still open directly after one of its statements has
+   * failed. Unlike {@link #isStillHeld}, this leaves the transaction's savepoints intact, and it
+   * can mistake a later transaction for that one.
+   */
+  default boolean survives(Connection connection, LockedFence held, SQLException error)
+      throws SQLException {
+    return true;
+  }
+
+  /** Whether the connection is in a transaction with uncommitted changes. */
+  boolean hasWritten(Connection connection) throws SQLException;
+
+  /** Whether a transaction has outlasted the {@code rollback()} that was just called. */
+  default boolean hasIgnoredRollback(Connection connection) throws SQLException {
+    boolean isOpen = hasWritten(connection);
+    // The query may have started a transaction.
+    connection.rollback();
+    return isOpen;
+  }
+
+  /**
+   * Whether the transaction that locked {@code held} is still the current one. The work may have
+   * ended it with SQL text, or through a statement's underlying connection. Always true if {@link
+   * #commit} detects that itself.
+   */
+  default boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
+    return true;
+  }
+
+  /**
+   * Commits, and returns true once the commit is confirmed, with the configured durability.
+   *
+   * @param caller the connection or statement that gets the warnings of a commit sent as SQL
+   * @return false, without committing, if the current transaction is not that of {@code held}
+   * @throws CommitInDoubt if the outcome is unknown, but {@link #wasRolledBack} may resolve it
+   */
+  default boolean commit(Connection connection, LockedFence held, Wrapper caller)
+      throws SQLException {
+    connection.commit();
+    return true;
+  }
+
+  /** Whether the transaction of a failed commit is known to have been rolled back. */
+  default boolean wasRolledBack(Connection other, String transaction) throws SQLException {
+    return false;
+  }
+
+  /** Whether another server can take over the database's address. */
+  default boolean canFailOver() {
+    return false;
+  }
+
+  /** Queries the server's identity, without waiting for any lock. */
+  default ServerIdentity identify(Connection connection) throws SQLException {
+    return new ServerIdentity("", true, true);
+  }
+
+  /** Whether the server is a read-only replica now; a cached identity can predate a promotion. */
+  default boolean isStandby(Connection connection) throws SQLException {
+    return false;
+  }
+
+  /** An SQL condition that is false on a standby, where a confirmation commits nothing. */
+  default String isPrimary() {
+    return "1 = 1";
+  }
+
+  /** The database's id for the connection's session. */
+  int sessionId(Connection connection) throws SQLException;
+
+  /**
+   * Reads the row and prepares the connection for a claim. A wait for a lock must end soon, by
+   * cancellation or by a timeout after which it is retried. Where the database allows it, the
+   * connection's commits must be on disk before they are visible.
+   */
+  ClaimStart startClaim(Connection connection, String scope) throws SQLException;
+
+  /**
+   * Turns an update of the fence row into one that is durable when it returns. In autocommit mode
+   * it commits by itself, so this process cannot be paused between the lock and the commit. If it
+   * changed the row, it returns one row or an update count of 1.
+   */
+  String committing(String update);
+
+  /**
+   * A durable {@link FenceTable#RAISE} that changes nothing instead of waiting for a lock, and so
+   * needs no earlier read and no eviction. Empty if the database has none.
+   */
+  default Optional<String> raiseIfFree() {
+    return Optional.empty();
+  }
+
+  /** Whether a claim that {@link #raiseIfFree} has not completed would wait; false if unknown. */
+  default boolean isLocked(Connection connection, String scope) throws SQLException {
+    return raiseIfFree().isPresent();
+  }
+
+  /**
+   * A statement and a semicolon to send ahead of a write to the fence table, in the same request
+   * and transaction. Empty if connections like this one need none.
+   */
+  default String changePrefix(Connection claims) throws SQLException {
+    return "";
+  }
+
+  /** See {@link dev.incumbent.fencing.internal.SqlFence#findLockQuery}. */
+  default Optional<String> findLockQuery() {
+    return Optional.empty();
+  }
+
+  /** Throws if the response to {@link #committing} shows that the commit may not be durable. */
+  void requireDurable(Statement committed) throws SQLException;
+
+  /** The update's outcome after {@link #committing} or {@link #requireDurable} has failed. */
+  RaiseOutcome afterFailure(SQLException failure);
+
+  /**
+   * Waits until the commits that the connection can see would survive a database crash, or a
+   * failover to a synchronous standby. Being visible guarantees neither.
+   *
+   * @param statement any statement of a connection in autocommit mode; another thread may cancel it
+   */
+  void makeDurable(Statement statement) throws SQLException;
+
+  /**
+   * Like {@link #makeDurable}, for the set-up and the pre-flight checks. Every start runs them, so
+   * they avoid a write that change data capture would deliver. The table must exist.
+   */
+  default void makeSetUpDurable(Statement statement) throws SQLException {
+    makeDurable(statement);
+  }
+
+  /**
+   * Terminates the sessions that hold the fence row for which session {@code waiting} waits, if the
+   * committed token is lower than {@code token}. Where the database allows it, one statement does
+   * both the check and the termination.
+   *
+   * @return the sessions found; empty if there are none, or the token is not lower
+   * @throws SQLException also for a missing privilege, which {@link #missingRight} names
+   */
+  Set<BlockingSession> endHolders(Connection connection, int waiting, String scope, long token)
+      throws SQLException;
+
+  /** How long to wait before {@link #endHolders} can return new information. */
+  default long lookAgainMillis() {
+    return 10;
+  }
+
+  /** The privilege to grant if this error of {@link #endHolders} is a denial; otherwise empty. */
+  String missingRight(SQLException refusal);
+
+  /**
+   * How long a transaction that holds the row may stay idle.
+   *
+   * @param unless an {@link EvictionReach#condition}; there is no limit if it is true
+   */
+  record IdleLimit(long millis, String unless) {}
+
+  /**
+   * The sessions that claims can end.
+   *
+   * @param condition an SQL expression, free of user input, that is true in such a session
+   * @param obstacle why the other sessions cannot be ended
+   * @param remedy a sentence that says what to change
+   */
+  record EvictionReach(String condition, String obstacle, String remedy) {
+    public static final String NO_SESSION = "1 = 0";
+    static final EvictionReach ALL = new EvictionReach("1 = 1", "", "");
+
+    public static EvictionReach none(String obstacle, String remedy) {
+      return new EvictionReach(NO_SESSION, obstacle, remedy);
+    }
+  }
+
+  /**
+   * A session that held the fence row while a claim waited for it.
+   *
+   * @param name the database's name for it
+   * @param ended whether the database accepted the request to terminate it
+   */
+  record BlockingSession(String name, boolean ended) {}
+
+  /**
+   * A fence row under lock.
+   *
+   * @param row absent if the scope was never created
+   * @param transaction the database's name for the transaction that holds the lock; empty where it
+   *     is not needed
+   * @param server the primary that holds the lock, as {@link #identify} names it; empty if unknown
+   */
+  record LockedFence(Optional<FenceRecord> row, String transaction, String server) {
+    LockedFence(Optional<FenceRecord> row, String transaction) {
+      this(row, transaction, "");
+    }
+  }
+
+  /**
+   * @param primary unique to a server and its start time; empty for a standby
+   * @param isFixed whether the connection can never move to another server
+   * @param isDirect false if it can move without an error, as it can behind a pooler
+   */
+  record ServerIdentity(String primary, boolean isFixed, boolean isDirect, long nanos) {
+    ServerIdentity(String primary, boolean isFixed, boolean isDirect) {
+      this(primary, isFixed, isDirect, System.nanoTime());
+    }
+  }
+
+  /** When the check of a task locks the row, instead of only reading it. */
+  enum TaskLock {
+    NEVER,
+
+    /** Unless the database knows that the transaction has not written. */
+    IF_WRITTEN,
+
+    /** Statements can follow in the transaction. */
+    ALWAYS
+  }
+
+  /** Whether an update of the fence row took effect. */
+  enum RaiseOutcome {
+    /** It changed no row, or the database rejected it. */
+    NO,
+
+    /** It is committed. */
+    YES,
+
+    /** There was no response: the row must be read again. */
+    UNKNOWN
+  }
+
+  /**
+   * The result of a claim's first read. That is one statement where the database allows it, because
+   * every further one adds a round trip to a failover.
+   *
+   * @param row the committed fence row, read without a lock
+   * @param session the id of the connection's session; arbitrary if there is no row
+   * @param undo the statements that restore the connection's settings
+   */
+  record ClaimStart(Optional<FenceRecord> row, int session, List<String> undo) {}
+}

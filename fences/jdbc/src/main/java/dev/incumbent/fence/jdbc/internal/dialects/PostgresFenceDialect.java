@@ -1,0 +1,657 @@
+package dev.incumbent.fence.jdbc.internal.dialects;
+
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.fence.jdbc.FenceRecord;
+import dev.incumbent.fence.jdbc.TableProtection;
+import dev.incumbent.fence.jdbc.internal.FenceRefusals;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.BlockingSession;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ClaimStart;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.RaiseOutcome;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ServerIdentity;
+import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
+import dev.incumbent.fence.jdbc.internal.drivers.PgpoolProbe;
+import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
+import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
+import dev.incumbent.fencing.GrantId;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.sql.Wrapper;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * PostgreSQL.
+ *
+ * <p>Source: "Explicit Locking" (row-level lock conflicts), "System Administration Functions", and
+ * {@code src/backend/access/heap/README.tuplock} for who waits for whom.
+ */
+public final class PostgresFenceDialect implements FenceDialect {
+  public static final String START_TIME =
+      "(extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text";
+
+  /**
+   * The format argument is the condition under which no idle timeout is needed. The locking
+   * statement also sets the timeout, so that no pause can come between the two. An existing shorter
+   * timeout is kept; 0 means none. The last two settings are for {@link TableProtection}.
+   */
+  private static final String HOLD =
+      "SELECT "
+          + FenceTable.COLUMNS
+          + ", CASE WHEN %s THEN NULL ELSE"
+          + " set_config('idle_in_transaction_session_timeout', LEAST(NULLIF((EXTRACT(EPOCH FROM"
+          + " current_setting('idle_in_transaction_session_timeout')::interval) * 1000)::bigint,"
+          + " 0), ?)::text, true) END, pg_current_xact_id(), pg_backend_pid(),"
+          + " set_config('incumbent.grant_id', ?, true), set_config('incumbent.scope', scope, true)"
+          + (", " + START_TIME + " AS server, " + FenceQueue.SHARED)
+          + " FROM {table} WHERE scope = ? FOR SHARE";
+
+  private static final String CLAIMER =
+      """
+      SELECT oid, rolsuper, pg_has_role('pg_signal_backend', 'USAGE'), pg_backend_pid(),
+             (SELECT bool_and(has_function_privilege(p.oid, 'EXECUTE')) FROM pg_proc AS p
+               WHERE proname = 'pg_terminate_backend')
+        FROM pg_roles WHERE rolname = current_user\
+      """;
+
+  /** Only a superuser has the privileges of the bootstrap superuser, whose id is always 10. */
+  private static final String NO_SUPERUSER = "NOT pg_has_role(session_user, 10::oid, 'USAGE')";
+
+  /** Skips the table's owner, which usually only migrates, unless this role has its privileges. */
+  private static final String BLOCKED_PEERS =
+      """
+      SELECT DISTINCT usename FROM pg_stat_activity, pg_class AS fence
+       WHERE fence.oid = to_regclass('{table}') AND datname = current_database()
+         AND has_column_privilege(usesysid, fence.oid, 'token', 'UPDATE')
+         AND (pg_has_role(relowner, 'USAGE') OR NOT pg_has_role(usesysid, relowner, 'USAGE'))
+         AND NOT pg_has_role(usesysid, session_user, 'USAGE')
+         AND NOT pg_has_role(usesysid, 'pg_signal_backend', 'USAGE')
+       ORDER BY 1\
+      """;
+
+  private static final String TABLE_SCHEMA =
+      "SELECT relnamespace::regnamespace FROM pg_class WHERE oid = to_regclass('{table}')";
+
+  private static final String OTHER_SCHEMAS =
+      "SELECT relnamespace::regnamespace FROM pg_class WHERE relname = 'incumbent_fence'"
+          + " AND relkind IN ('r', 'p') AND oid <> to_regclass('{table}') ORDER BY 1";
+
+  /** Whether the driver's {@code currentSchema} or the pool's {@code setSchema} set the path. */
+  private static final String IS_SEARCH_PATH_EXPLICIT =
+      "SELECT source IN ('client', 'session') FROM pg_settings WHERE name = 'search_path'";
+
+  private static final String READ_IF_READ_ONLY =
+      "SELECT "
+          + FenceTable.COLUMNS
+          + ", current_setting('transaction_read_only')::boolean FROM {table} WHERE scope = ?";
+
+  /**
+   * Whether {@link #HOLD} would succeed, and whether the transaction has written. An error would
+   * undo the task's work, so this query raises none.
+   */
+  private static final String CAN_HOLD =
+      "SELECT CASE WHEN %s THEN NOT current_setting('transaction_read_only')::boolean"
+          + " AND has_any_column_privilege(to_regclass('{table}'), 'SELECT')"
+          + " AND has_any_column_privilege(to_regclass('{table}'), 'UPDATE') END,"
+          + " pg_current_xact_id_if_assigned() IS NOT NULL";
+
+  private static final String FAILED_TRANSACTION = "25P02";
+
+  private static final String IDENTITY =
+      "SELECT CASE WHEN pg_is_in_recovery() THEN '' ELSE " + START_TIME + " END, pg_backend_pid()";
+
+  private static final String HAS_NUMBER = "SELECT pg_current_xact_id_if_assigned() IS NOT NULL";
+
+  private static final String WAS_ROLLED_BACK =
+      "SELECT pg_xact_status(CAST(? AS text)::xid8) = 'aborted' AND NOT pg_is_in_recovery()";
+
+  /** Warnings report an unconfirmed commit, so this enables them even if the role does not. */
+  private static final String HEAR_WARNINGS = "set_config('client_min_messages', 'warning', true)";
+
+  private static final String HEAR_AT_COMMIT =
+      "CASE current_setting('client_min_messages') WHEN 'error' THEN " + HEAR_WARNINGS + " END";
+
+  /** The locks of {@link #HOLD}, inside another statement that is sent with its commit. */
+  private static final String LOCK_IF_GRANTED =
+      "SELECT %s, %s FROM {table} WHERE scope = ? AND token = ? AND grant_id = ? FOR SHARE"
+          .formatted(FenceQueue.SHARED, HEAR_WARNINGS);
+
+  /**
+   * Checks and commits in one round trip. Transaction ids are unique on a server. In any other
+   * transaction the query fails, and the server skips the commit. Plain SQL cannot raise an error,
+   * so the query asks for zero buckets: a commit is unlikely to fail with that SQL state.
+   */
+  private static final String COMMIT_IF_SAME =
+      "SELECT /* fails if the fenced transaction has ended early */ width_bucket(0::float8, 0, 1,"
+          + " (COALESCE(pg_current_xact_id_if_assigned()::text, '') = ?)::integer), "
+          + HEAR_AT_COMMIT
+          + "; COMMIT";
+
+  /** The same check, before a call of {@code commit()}. */
+  private static final String IS_SAME =
+      "SELECT COALESCE(pg_current_xact_id_if_assigned()::text, '') = ?, pg_backend_pid(), "
+          + HEAR_AT_COMMIT;
+
+  /** {@code invalid_argument_for_width_bucket_function}. */
+  private static final String ANOTHER_TRANSACTION = "2201G";
+
+  private static final String START_CLAIM =
+      "SELECT " + FenceTable.COLUMNS + ", pg_backend_pid() FROM {table} WHERE scope = ?";
+
+  /**
+   * Whatever the role's default, a claim counts only once its commit is on disk, and on the
+   * synchronous standby if there is one. The setting is local to the statement's transaction.
+   */
+  public static final String SYNCHRONOUS =
+      "set_config('synchronous_commit', CASE current_setting('synchronous_commit')"
+          + " WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, true), "
+          + HEAR_WARNINGS;
+
+  /**
+   * A write that needs no table. Standbys confirm the WAL in order, so once they have confirmed
+   * this commit, they have all earlier ones.
+   */
+  private static final String COMMIT_ANEW =
+      "SELECT pg_logical_emit_message(true, 'incumbent', ''), " + SYNCHRONOUS;
+
+  /**
+   * A row lock is a write to the WAL too, but logical decoding ignores it. This mode conflicts with
+   * neither a claim nor a fenced transaction. A commit that has locked no row waits for nothing.
+   */
+  private static final String LOCK_ANY_ROW =
+      "SELECT " + SYNCHRONOUS + " FROM {table} LIMIT 1 FOR KEY SHARE SKIP LOCKED";
+
+  /** Tries the {@link FenceQueue} before the row, like every other statement. Waits for neither. */
+  private static final String RAISE_IF_FREE =
+      """
+      UPDATE {table} SET token = ?, grant_id = ?, claimed_at = CURRENT_TIMESTAMP WHERE scope = (
+        SELECT CASE WHEN pg_try_advisory_xact_lock(%s) THEN scope END FROM {table}
+         WHERE scope = ? AND cluster_id = ? AND election = ? AND token < ?
+           FOR NO KEY UPDATE SKIP LOCKED) RETURNING %s\
+      """
+          .formatted(FenceQueue.KEY, SYNCHRONOUS);
+
+  private static final int CONFIRM_SECONDS = 1;
+
+  /**
+   * A blocked claim waits for the scope's {@link FenceQueue}, for the transaction that locked the
+   * row, or for an earlier waiter's tuple lock. The chain of earlier waiters is followed to its
+   * end. A prepared transaction has process id 0 and cannot be terminated. A session without a lock
+   * on this table is never a holder, regardless of the ids, which a pooler could mix up.
+   *
+   * <p>Each holder is checked again just before it is terminated, in case it now serves another
+   * scope.
+   *
+   * <p>A holder that also queues has locked the row first, as users' scripts and outdated triggers
+   * can. The row shows only one such holder at a time, and they can reconnect faster, so all queued
+   * writers are ended with it. Otherwise the claim could starve.
+   */
+  private static final String END_HOLDERS =
+      """
+      WITH RECURSIVE fence AS MATERIALIZED (
+        SELECT CAST(? AS integer) AS claim, tableoid AS relation, {key} AS key
+          FROM {table} WHERE scope = ? AND token < ?
+      ), lock AS MATERIALIZED (
+        SELECT COALESCE(pid, 0) AS pid, locktype, mode, granted FROM fence, pg_locks
+         WHERE locktype = 'transactionid' AND NOT granted OR pg_locks.relation = fence.relation
+            OR locktype = 'advisory' AND objsubid = 1 AND classid::int8 << 32 | objid::int8 = key
+      ), chain(pid, waiter, is_holder) AS (
+        SELECT claim, 0, false FROM fence WHERE claim IN (SELECT pid FROM lock WHERE granted)
+        UNION
+        SELECT blocking.pid, chain.pid, wanted.locktype = 'transactionid'
+               OR wanted.locktype = 'advisory' AND blocking.pid = ANY (ARRAY(
+                 SELECT pid FROM lock WHERE locktype = 'advisory' AND granted AND (mode = 'ShareLock'
+                   OR pid NOT IN (SELECT pid FROM lock WHERE NOT granted))))
+          FROM chain JOIN lock AS wanted USING (pid),
+               unnest(pg_blocking_pids(wanted.pid)) AS blocking(pid)
+         WHERE NOT is_holder AND NOT wanted.granted AND wanted.locktype <> 'relation'
+      ), holder AS MATERIALIZED (
+        SELECT DISTINCT ON (pid) pid, waiter FROM chain, fence
+         WHERE is_holder AND pid NOT IN (claim, pg_backend_pid())
+           AND pid = ANY (ARRAY(SELECT pid FROM lock WHERE granted))
+      ), queued AS (
+        SELECT pid FROM lock WHERE locktype = 'advisory' AND mode = 'ShareLock' AND NOT granted
+      )
+      SELECT pid, CASE WHEN pid <> 0 THEN pg_terminate_backend(pid) END FROM holder
+       WHERE pid = ANY (pg_blocking_pids(waiter))
+      UNION ALL
+      SELECT pid, pg_terminate_backend(pid) FROM queued
+       WHERE (SELECT min(waiter) FROM holder JOIN queued USING (pid)) = ANY (pg_blocking_pids(pid))
+         AND pid NOT IN (SELECT pid FROM holder)\
+      """
+          .replace("{key}", FenceQueue.KEY);
+
+  /** Wire-compatible databases whose row locks behave differently. */
+  private static final List<String> OTHERS =
+      List.of("CockroachDB", "-YB-", "Greenplum", "Redshift", "Materialize", "QuestDB", "CrateDB");
+
+  private static final String COMMIT = "COMMIT";
+
+  private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
+  public final PgpoolProbe pgpool = new PgpoolProbe();
+  private final FenceTable table;
+  private final String canHold;
+
+  /** The text of {@link #HOLD} for each condition. */
+  private final Map<String, String> holds = new ConcurrentHashMap<>();
+
+  /** Whether the most recent check ran without a pooler. */
+  private volatile boolean isDirect;
+
+  PostgresFenceDialect(Optional<String> schema) {
+    this.table = new FenceTable(schema, '"');
+    String seesSchema =
+        schema
+            .map("has_schema_privilege(to_regnamespace('\"%s\"'), 'USAGE')"::formatted)
+            .orElse("true");
+    this.canHold = table.sql(CAN_HOLD.formatted(seesSchema));
+  }
+
+  @Override
+  public FenceTable table() {
+    return table;
+  }
+
+  @Override
+  public String version(Connection connection) throws SQLException {
+    try (Statement statement = UnnamedStatements.create(connection);
+        ResultSet rows = statement.executeQuery("SELECT version()")) {
+      rows.next();
+      return rows.getString(1);
+    }
+  }
+
+  @Override
+  public boolean canFailOver() {
+    return true;
+  }
+
+  @Override
+  public ServerIdentity identify(Connection connection) throws SQLException {
+    try (Statement statement = UnnamedStatements.create(connection);
+        ResultSet rows = statement.executeQuery(IDENTITY)) {
+      rows.next();
+      boolean direct = UnnamedStatements.isDirect(connection, rows.getInt(2));
+      return new ServerIdentity(rows.getString(1), direct, direct);
+    }
+  }
+
+  @Override
+  public boolean isStandby(Connection connection) throws SQLException {
+    return UnnamedStatements.isTrue(connection, "SELECT pg_is_in_recovery()");
+  }
+
+  @Override
+  public boolean isGenuine(String version) {
+    return version.startsWith("PostgreSQL ") && OTHERS.stream().noneMatch(version::contains);
+  }
+
+  @Override
+  public LockedFence hold(Connection connection, String scope, GrantId grant, IdleLimit idle)
+      throws SQLException {
+    String sql = holds.computeIfAbsent(idle.unless(), unless -> table.sql(HOLD).formatted(unless));
+    try (PreparedStatement statement = prepareFrequent(connection, sql)) {
+      statement.setLong(1, Math.min(idle.millis(), Integer.MAX_VALUE));
+      statement.setString(2, grant.toString());
+      statement.setString(3, scope);
+      try (ResultSet rows = statement.executeQuery()) {
+        if (!rows.next()) {
+          return new LockedFence(Optional.empty(), "");
+        }
+        isDirect = UnnamedStatements.isDirect(connection, rows.getInt(9));
+        if (!isDirect) {
+          UnnamedStatements.nameNothing(connection);
+        }
+        return new LockedFence(
+            Optional.of(FenceTable.record(rows)), rows.getString(8), rows.getString("server"));
+      }
+    }
+  }
+
+  /** A read-only transaction cannot become writable after its first statement. */
+  @Override
+  public LockedFence holdOrRead(
+      Connection connection, String scope, GrantId grant, IdleLimit idle, boolean mayBeReadOnly)
+      throws SQLException {
+    if (mayBeReadOnly || connection.isReadOnly()) {
+      try (PreparedStatement statement =
+          UnnamedStatements.prepare(connection, table.sql(READ_IF_READ_ONLY))) {
+        statement.setString(1, scope);
+        try (ResultSet rows = statement.executeQuery()) {
+          if (!rows.next()) {
+            return new LockedFence(Optional.empty(), "");
+          }
+          if (rows.getBoolean(7)) {
+            return new LockedFence(Optional.of(FenceTable.record(rows)), "");
+          }
+        }
+      }
+    }
+    return hold(connection, scope, grant, idle);
+  }
+
+  /** A lock would make the commit of a transaction that has only read wait for the disk. */
+  @Override
+  public Optional<FenceRecord> holdForTask(
+      Connection connection, String scope, GrantId grant, IdleLimit idle, TaskLock lock)
+      throws SQLException {
+    boolean needsLock;
+    try (PreparedStatement statement = prepareFrequent(connection, canHold);
+        ResultSet rows = statement.executeQuery()) {
+      if (!rows.next() || !rows.getBoolean(1)) {
+        return Optional.empty();
+      }
+      needsLock = lock == TaskLock.ALWAYS || (lock == TaskLock.IF_WRITTEN && rows.getBoolean(2));
+    } catch (SQLException e) {
+      if (FAILED_TRANSACTION.equals(e.getSQLState())) {
+        return Optional.empty(); // Its commit is a rollback.
+      }
+      throw e;
+    }
+    return needsLock ? hold(connection, scope, grant, idle).row() : table.read(connection, scope);
+  }
+
+  @Override
+  public boolean limitsIdling() {
+    return true;
+  }
+
+  /** The rules are those of {@code pg_signal_backend} in {@code signalfuncs.c}. */
+  @Override
+  public EvictionReach evictionReach(Connection claims) throws SQLException {
+    if (DriverConnections.hasOtherDriver(claims)) {
+      return EvictionReach.none(DriverConnections.TWO_DRIVERS, DriverConnections.KEEP_ONE_DRIVER);
+    }
+    if (pgpool.forbidsTermination(claims)) {
+      return EvictionReach.none(PgpoolProbe.OBSTACLE, PgpoolProbe.REMEDY);
+    }
+    try (Statement statement = UnnamedStatements.create(claims);
+        ResultSet role = statement.executeQuery(CLAIMER)) {
+      role.next();
+      if (!UnnamedStatements.isDirect(claims, role.getInt(4))) {
+        return EvictionReach.none(
+            "claims go through a connection pooler or proxy",
+            "Give claims a data source that connects to PostgreSQL directly.");
+      }
+      if (role.getBoolean(2)) {
+        return EvictionReach.ALL;
+      }
+      if (!role.getBoolean(5)) {
+        return EvictionReach.none(
+            "the role that claims may not call pg_terminate_backend",
+            "Grant it EXECUTE on that function.");
+      }
+      String ownRole = "pg_has_role(" + role.getLong(1) + "::oid, session_user, 'USAGE') AND ";
+      return new EvictionReach(
+          role.getBoolean(3) ? NO_SUPERUSER : ownRole + NO_SUPERUSER,
+          "the role that claims may not terminate the sessions of the role that writes",
+          "Run GRANT pg_signal_backend TO the role that claims, and do not write as a superuser.");
+    }
+  }
+
+  @Override
+  public List<String> blockedPeers(Connection claims) throws SQLException {
+    return UnnamedStatements.column(claims, table.sql(BLOCKED_PEERS));
+  }
+
+  @Override
+  public String tableSchema(Connection connection) throws SQLException {
+    return String.join("", UnnamedStatements.column(connection, table.sql(TABLE_SCHEMA)));
+  }
+
+  @Override
+  public List<String> rivalSchemas(Connection connection) throws SQLException {
+    List<String> others = UnnamedStatements.column(connection, table.sql(OTHER_SCHEMAS));
+    return others.isEmpty() || UnnamedStatements.isTrue(connection, IS_SEARCH_PATH_EXPLICIT)
+        ? List.of()
+        : others;
+  }
+
+  /** Locking a row also assigns a transaction id, and so counts as a write. */
+  @Override
+  public boolean hasWritten(Connection connection) throws SQLException {
+    return UnnamedStatements.isTrue(connection, HAS_NUMBER);
+  }
+
+  /** No wrapper sees a commit that is sent as SQL, so none can defer it. */
+  private static boolean commitsAsSql(Connection connection) {
+    return DriverProxy.isTransparent(connection);
+  }
+
+  @Override
+  public boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
+    if (commitsAsSql(connection)) {
+      return true;
+    }
+    try (PreparedStatement statement = prepareFrequent(connection, IS_SAME)) {
+      statement.setString(1, held.transaction());
+      try (ResultSet rows = statement.executeQuery()) {
+        rows.next();
+        if (!UnnamedStatements.isDirect(connection, rows.getInt(2))) {
+          UnnamedStatements.nameNothing(connection);
+        }
+        return rows.getBoolean(1);
+      }
+    }
+  }
+
+  /**
+   * If the wait for the synchronous standby is cancelled, the commit succeeds with a warning. So
+   * does a commit whose triggers raise a warning. A second commit distinguishes the two cases.
+   */
+  @Override
+  public boolean commit(Connection connection, LockedFence held, Wrapper caller)
+      throws SQLException {
+    boolean warned;
+    try {
+      SQLWarning warnings =
+          commitsAsSql(connection)
+              ? commitIfSame(connection, held)
+              : PostgresDriver.commit(connection);
+      warned = warning(warnings).isPresent();
+      PostgresDriver.addWarnings(caller, warnings);
+    } catch (SQLException e) {
+      if (ANOTHER_TRANSACTION.equals(e.getSQLState())) {
+        return false;
+      }
+      throw SqlStates.isConnectionLost(e) && !SqlStates.surelyRolledBack(e)
+          ? new CommitInDoubt(e, held.transaction())
+          : e;
+    }
+    if (warned) {
+      commitAnew(connection);
+    }
+    return true;
+  }
+
+  private @Nullable SQLWarning commitIfSame(Connection connection, LockedFence held)
+      throws SQLException {
+    try (PreparedStatement statement = prepareFrequent(connection, COMMIT_IF_SAME)) {
+      statement.setString(1, held.transaction());
+      statement.execute();
+      return statement.getWarnings();
+    }
+  }
+
+  /** A transaction without an id has written nothing. */
+  @Override
+  public boolean wasRolledBack(Connection other, String transaction) throws SQLException {
+    if (transaction.isEmpty()) {
+      return true;
+    }
+    try (PreparedStatement statement = UnnamedStatements.prepare(other, WAS_ROLLED_BACK)) {
+      statement.setString(1, transaction);
+      try (ResultSet rows = statement.executeQuery()) {
+        return rows.next() && rows.getBoolean(1);
+      }
+    }
+  }
+
+  /** Planning a statement costs more than running it, but a pooler rules out cached plans. */
+  private PreparedStatement prepareFrequent(Connection connection, String sql) throws SQLException {
+    return isDirect ? connection.prepareStatement(sql) : UnnamedStatements.prepare(connection, sql);
+  }
+
+  /** Even if this fails, the preceding transaction is committed, at least on this server. */
+  private void commitAnew(Connection connection) throws SQLException {
+    try (Statement statement = UnnamedStatements.create(connection)) {
+      statement.setQueryTimeout(CONFIRM_SECONDS);
+      statement.execute(COMMIT_ANEW);
+      statement.execute(COMMIT);
+      requireDurable(statement);
+    } catch (SQLException e) {
+      throw new SQLException(e.getMessage(), SqlStates.COMPLETION_UNKNOWN, e);
+    }
+  }
+
+  @Override
+  public int sessionId(Connection connection) throws SQLException {
+    try (Statement statement = UnnamedStatements.create(connection);
+        ResultSet rows = statement.executeQuery("SELECT pg_backend_pid()")) {
+      rows.next();
+      return rows.getInt(1);
+    }
+  }
+
+  /** Needs no short lock timeout, because a cancellation ends a lock wait immediately. */
+  @Override
+  public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
+    try (PreparedStatement statement =
+        UnnamedStatements.prepare(connection, table.sql(START_CLAIM))) {
+      statement.setString(1, scope);
+      try (ResultSet rows = statement.executeQuery()) {
+        return rows.next()
+            ? new ClaimStart(Optional.of(FenceTable.record(rows)), rows.getInt(7), List.of())
+            : new ClaimStart(Optional.empty(), 0, List.of());
+      }
+    }
+  }
+
+  @Override
+  public String committing(String update) {
+    String queued = "(SELECT CURRENT_TIMESTAMP FROM " + FenceQueue.EXCLUSIVE + ")";
+    return update.replace("CURRENT_TIMESTAMP", queued) + " RETURNING " + SYNCHRONOUS;
+  }
+
+  @Override
+  public Optional<String> findLockQuery() {
+    return Optional.of(table.sql(LOCK_IF_GRANTED));
+  }
+
+  @Override
+  public Optional<String> raiseIfFree() {
+    return Optional.of(RAISE_IF_FREE);
+  }
+
+  /**
+   * Each fenced transaction reads the fence table, so a serializable claim would conflict with
+   * those of other scopes. {@code SET TRANSACTION} has the same effect, but adds a warning.
+   */
+  @Override
+  public String changePrefix(Connection claims) throws SQLException {
+    String query = "SELECT current_setting('transaction_isolation') = 'serializable'";
+    return UnnamedStatements.isTrue(claims, query)
+        ? "SET transaction_isolation = 'read committed'; "
+        : "";
+  }
+
+  @Override
+  public void requireDurable(Statement committed) throws SQLException {
+    Optional<SQLWarning> warning = warning(committed.getWarnings());
+    if (warning.isPresent()) {
+      throw new SQLException(
+          "the commit is not confirmed by the synchronous standby, so a failover may undo"
+              + " it ("
+              + warning.get().getMessage()
+              + ")",
+          warning.get().getSQLState(),
+          warning.get());
+    }
+  }
+
+  private static Optional<SQLWarning> warning(@Nullable SQLWarning first) {
+    SQLWarning warning = first;
+    while (warning != null && !SqlStates.isWarning(warning)) {
+      warning = warning.getNextWarning();
+    }
+    return Optional.ofNullable(warning);
+  }
+
+  @Override
+  public RaiseOutcome afterFailure(SQLException failure) {
+    return SqlStates.isConnectionLost(failure) || SqlStates.isWarning(failure)
+        ? RaiseOutcome.UNKNOWN
+        : RaiseOutcome.NO;
+  }
+
+  /**
+   * A visible commit may be missing on the standby, if its wait for the standby was cancelled or
+   * the server restarted during that wait.
+   */
+  @Override
+  public void makeDurable(Statement statement) throws SQLException {
+    statement.execute(COMMIT_ANEW);
+    requireDurable(statement);
+  }
+
+  @Override
+  public void makeSetUpDurable(Statement statement) throws SQLException {
+    try (ResultSet rows = statement.executeQuery(table.sql(LOCK_ANY_ROW))) {
+      if (rows.next()) {
+        requireDurable(statement);
+        return;
+      }
+    } catch (SQLException e) {
+      if (!SqlStates.isDenied(e)) {
+        throw e;
+      }
+    }
+    makeDurable(statement);
+  }
+
+  @Override
+  public Set<BlockingSession> endHolders(
+      Connection connection, int waiting, String scope, long token) throws SQLException {
+    Set<BlockingSession> found = new LinkedHashSet<>();
+    try (PreparedStatement statement =
+        UnnamedStatements.prepare(connection, table.sql(END_HOLDERS))) {
+      statement.setInt(1, waiting);
+      statement.setString(2, scope);
+      statement.setLong(3, token);
+      try (ResultSet rows = statement.executeQuery()) {
+        while (rows.next()) {
+          found.add(holder(rows.getInt(1), rows.getBoolean(2)));
+        }
+      }
+    }
+    return found;
+  }
+
+  @Override
+  public String missingRight(SQLException refusal) {
+    return INSUFFICIENT_PRIVILEGE.equals(refusal.getSQLState())
+        ? "GRANT pg_signal_backend TO the user that claims (a superuser's session can be ended only"
+            + " by a superuser: do not write as one). The session probably belongs to another role. To free the"
+            + " row now, have an administrator end it with pg_terminate_backend (pg_blocking_pids"
+            + " finds it). If replicas must log in as different roles without that grant, "
+            + FenceRefusals.KEEP_THE_IDLE_TIMEOUT
+        : "";
+  }
+
+  private static BlockingSession holder(int pid, boolean ended) {
+    return pid == 0
+        ? new BlockingSession("prepared transaction (see pg_prepared_xacts)", false)
+        : new BlockingSession("process " + pid, ended);
+  }
+}
