@@ -2,7 +2,7 @@ package dev.incumbent.jobs;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.StopSignal;
-import dev.incumbent.fence.jdbc.LeaderConnections;
+import dev.incumbent.fence.jdbc.internal.connections.LeaderConnections;
 import dev.incumbent.jobs.internal.JobSettings;
 import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.threads.internal.ThreadStarts;

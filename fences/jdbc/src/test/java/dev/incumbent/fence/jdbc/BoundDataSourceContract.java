@@ -12,6 +12,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.fence.jdbc.internal.connections.LeaderConnections;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.TokenSpace;
 import java.sql.Connection;

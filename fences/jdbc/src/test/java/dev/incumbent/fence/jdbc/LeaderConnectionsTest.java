@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.internal.connections.ConnectionLoan;
+import dev.incumbent.fence.jdbc.internal.connections.LeaderConnections;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fence.jdbc.internal.connections.LeaderConnections;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.fence.jdbc.internal.connections.LeaderConnections;
 import dev.incumbent.testing.CountingSockets;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.TestPool.Product;
+import dev.incumbent.fence.jdbc.internal.connections.LeaderConnections;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.testing.Await;

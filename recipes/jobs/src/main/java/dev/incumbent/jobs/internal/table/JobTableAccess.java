@@ -1,8 +1,8 @@
 package dev.incumbent.jobs.internal.table;
 
 import dev.incumbent.fence.jdbc.FencedDataSource;
-import dev.incumbent.fence.jdbc.JtaSuspension;
 import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.fence.jdbc.internal.connections.JtaSuspension;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package dev.incumbent.fence.jdbc.internal.connections;
 
-import dev.incumbent.fence.jdbc.LeaderConnections;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectionLoan {
   /** Null without Agroal's integration: the first call creates the transaction manager. */
-  public static final @Nullable Method NARAYANA =
+  static final @Nullable Method NARAYANA =
       JtaEnlistment.find("io.agroal.narayana.NarayanaTransactionIntegration", "getTransactionAware")
               == null
           ? null
@@ -53,7 +52,7 @@ public final class ConnectionLoan {
    *
    * @param ignoresHandle true if a closed handle proves nothing, as while a call is blocked on it
    */
-  public boolean isOver(boolean ignoresHandle) {
+  boolean isOver(boolean ignoresHandle) {
     return findIsFinished(transaction).orElse(!ignoresHandle) && isHandleClosed();
   }
 
@@ -93,7 +92,7 @@ public final class ConnectionLoan {
     }
   }
 
-  public static @Nullable Object call(@Nullable Object owner, String method) {
+  static @Nullable Object call(@Nullable Object owner, String method) {
     try {
       return owner == null ? null : call(owner, owner.getClass().getMethod(method));
     } catch (NoSuchMethodException e) {
@@ -101,7 +100,7 @@ public final class ConnectionLoan {
     }
   }
 
-  public static @Nullable Object call(@Nullable Object owner, Method method) {
+  static @Nullable Object call(@Nullable Object owner, Method method) {
     try {
       return method.invoke(owner);
     } catch (ReflectiveOperationException | LinkageError e) {

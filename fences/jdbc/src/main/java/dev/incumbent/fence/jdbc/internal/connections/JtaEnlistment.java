@@ -22,7 +22,7 @@ public final class JtaEnlistment {
   private static final MethodByClass CONTEXTS = new MethodByClass("getTransactionContext");
   private static final MethodByClass COMPLETIONS = new MethodByClass("isTransactionComplete");
 
-  public static final @Nullable Method ATOMIKOS_MANAGER =
+  static final @Nullable Method ATOMIKOS_MANAGER =
       find("com.atomikos.icatch.config.Configuration", "getCompositeTransactionManager");
   private static final @Nullable Method ATOMIKOS_TRANSACTION =
       find("com.atomikos.icatch.CompositeTransactionManager", "getCompositeTransaction");
@@ -113,7 +113,7 @@ public final class JtaEnlistment {
     }
   }
 
-  public static @Nullable Method find(String type, String method) {
+  static @Nullable Method find(String type, String method) {
     try {
       return Class.forName(type, false, JtaEnlistment.class.getClassLoader()).getMethod(method);
     } catch (ReflectiveOperationException | LinkageError e) {

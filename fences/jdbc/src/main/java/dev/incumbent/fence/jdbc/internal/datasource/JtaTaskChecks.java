@@ -2,8 +2,8 @@ package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.fence.jdbc.ElectionRows;
-import dev.incumbent.fence.jdbc.JtaSuspension;
 import dev.incumbent.fence.jdbc.internal.connections.ConnectionLoan;
+import dev.incumbent.fence.jdbc.internal.connections.JtaSuspension;
 import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import java.lang.reflect.InvocationHandler;

@@ -1,7 +1,5 @@
-package dev.incumbent.fence.jdbc;
+package dev.incumbent.fence.jdbc.internal.connections;
 
-import dev.incumbent.fence.jdbc.internal.connections.ConnectionLoan;
-import dev.incumbent.fence.jdbc.internal.connections.JtaEnlistment;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -9,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <p>It knows the managers of the pools that the fence supports: Narayana with Agroal, Atomikos,
  * and that of DBCP's managed pool. It does nothing on a thread without a transaction.
  */
-@ApiStatus.Internal
 public final class JtaSuspension implements AutoCloseable {
   private static final @Nullable Method DBCP_MANAGER =
       JtaEnlistment.find(

@@ -1,10 +1,10 @@
-package dev.incumbent.fence.jdbc;
+package dev.incumbent.fence.jdbc.internal.connections;
 
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.LeadershipFrame;
-import dev.incumbent.fence.jdbc.internal.connections.ConnectionLoan;
+import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
-import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: thread-safe. {@link #cancelStatements} and {@link #abort} wait at most two seconds
  * for each connection, because the server may have vanished.
  */
-@ApiStatus.Internal
 public final class LeaderConnections {
   private static final Logger LOG = System.getLogger(LeaderConnections.class.getName());
 
@@ -68,7 +66,7 @@ public final class LeaderConnections {
    * @param bound a leadership that counts as one of the thread's
    * @param canceller cancels statements of the connection
    */
-  static Connection register(
+  public static Connection register(
       Connection connection,
       ConnectionLoan loan,
       @Nullable Leadership bound,
@@ -138,7 +136,7 @@ public final class LeaderConnections {
         "08003");
   }
 
-  public static Thread start(Runnable task) {
+  static Thread start(Runnable task) {
     Thread thread = Daemon.thread("incumbent-cancel", task);
     try {
       thread.start();
@@ -149,7 +147,7 @@ public final class LeaderConnections {
   }
 
   /** Returns whether the thread has ended. Waits despite an abandoned worker's interrupt flag. */
-  public static boolean await(Thread thread, long millis) {
+  static boolean await(Thread thread, long millis) {
     boolean interrupted = Thread.interrupted();
     try {
       thread.join(millis);
