@@ -58,7 +58,8 @@ final class ArrowRules {
     arrows.put(Module.SHARDS, EnumSet.of(Module.API, Module.CLIENT, Module.RECIPES));
     arrows.put(Module.LOCKS, EnumSet.of(Module.API, Module.RECIPES));
     arrows.put(Module.TEST, EnumSet.of(Module.API, Module.CLIENT, Module.KITS, Module.RECIPES));
-    arrows.put(Module.JOBS, EnumSet.of(Module.API, Module.FENCES, Module.RECIPES));
+    arrows.put(
+        Module.JOBS, EnumSet.of(Module.API, Module.COORDINATORS, Module.FENCES, Module.RECIPES));
     arrows.put(Module.FENCES, EnumSet.of(Module.API, Module.COORDINATORS));
     arrows.put(Module.PERIODIC, EnumSet.of(Module.API));
     arrows.put(Module.THREADS, EnumSet.noneOf(Module.class));

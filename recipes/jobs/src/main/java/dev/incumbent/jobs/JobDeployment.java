@@ -1,5 +1,6 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.jobs.internal.JobSettings;
 import dev.incumbent.jobs.internal.schedule.JobCodec;
@@ -226,7 +227,7 @@ public final class JobDeployment {
     try {
       return table.replaceApplication(connection, name, stored, own);
     } catch (SQLException e) {
-      if (!JobTable.isRejectedText(e)) {
+      if (!SqlStates.isRejectedText(e)) {
         throw e;
       }
       LOG.log(Level.WARNING, "The job table cannot hold the application name '" + own + "'.");

@@ -2,9 +2,12 @@ package dev.incumbent.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.internal.schedule.JobCodec;
 import dev.incumbent.testing.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -26,6 +29,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Cancelling, skipping and rescheduling, on every database. */
 abstract class JobControlContract extends JobsContract {
@@ -35,6 +39,38 @@ abstract class JobControlContract extends JobsContract {
     Jobs jobs = replica(replica);
     jobs.scheduleTransactional(DAILY.catchUp(99), (run, tx) -> write(tx, run.scheduledFor()));
     return jobs;
+  }
+
+  @Test
+  void leavesATransactionThatHasWrittenToItsCaller() throws Exception {
+    daily("a").close();
+    try (Connection own = DriverManager.getConnection(url)) {
+      own.setAutoCommit(false);
+      write(own, "payment");
+      JobStore store = JobStore.of(new SingleConnectionDataSource(own, true));
+
+      Throwable failure = catchThrowable(() -> store.history("daily", 1));
+
+      assertThat(own.getNetworkTimeout()).isZero();
+      own.rollback();
+      assertThat(effects()).isEmpty();
+      assertThat(failure).isInstanceOf(RejectedException.class);
+    }
+  }
+
+  @Test
+  void runsAndControlsJobsOnAPoolWithoutAutocommit() throws Exception {
+    HikariDataSource pool = pool(url);
+    pool.setAutoCommit(false);
+    Jobs jobs = replica("a", FencedDataSource.of(pool), it -> it);
+    jobs.scheduleTransactional(DAILY, (_, tx) -> write(tx, "ran"));
+    setClock(day(1));
+    awaitRun(jobs, "daily", day(1), RunState.SUCCEEDED);
+
+    assertThat(jobs.pause("daily")).isTrue();
+
+    assertThat(JobStore.of(pool(url)).pause("daily")).isFalse();
+    assertThat(effects()).containsExactly("ran");
   }
 
   @Test

@@ -8,8 +8,8 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
 import dev.incumbent.jobs.internal.schedule.JobRow;
-import dev.incumbent.jobs.internal.table.JobConnection;
 import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
@@ -120,9 +120,9 @@ class PostgresJobsTest extends JobControlContract {
     jobs.scheduleWithOwnTransaction(
         DAILY.maxAttempts(2),
         run -> {
-          try (JobConnection tx = JobConnection.open(database, false, 0)) {
-            write(tx.get(), "rolled back");
-            run.complete(tx.get());
+          try (var tx = BorrowedConnection.forTransaction(database, 0)) {
+            write(tx.connection(), "rolled back");
+            run.complete(tx.connection());
           }
         });
 
@@ -239,8 +239,8 @@ class PostgresJobsTest extends JobControlContract {
         DAILY,
         run -> {
           jobs.store().remove("daily");
-          try (JobConnection tx = JobConnection.open(jobs.dataSource(), false, 0)) {
-            Throwable error = catchThrowable(() -> run.complete(tx.get()));
+          try (var tx = BorrowedConnection.forTransaction(jobs.dataSource(), 0)) {
+            Throwable error = catchThrowable(() -> run.complete(tx.connection()));
             tx.commit();
             completion.complete(error);
           }

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -68,7 +69,7 @@ final class AdvisoryLocks extends SessionLocks {
         return held;
       }
     } catch (SQLException e) {
-      if (!SqlCodes.state(e).equals(NO_PRIVILEGE)) {
+      if (!SqlStates.state(e).equals(NO_PRIVILEGE)) {
         throw e;
       }
       unavailable = true;

@@ -1,7 +1,8 @@
 package dev.incumbent.coordinators.jdbc;
 
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
-import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates.SqlErrorKind;
 import dev.incumbent.threads.internal.Daemon;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -234,7 +235,7 @@ final class ConnectionPool {
       made = opening.open();
     } catch (SQLException e) {
       long leftNanos = timeouts.call().toNanos() - (nanos.getAsLong() - begun);
-      return awaitReturn(renews, SqlCodes.isServerFull(e) ? leftNanos : 0).orElseThrow(() -> e);
+      return awaitReturn(renews, SqlStates.isServerFull(e) ? leftNanos : 0).orElseThrow(() -> e);
     }
     if (!keep(made, renews)) {
       end(made);
@@ -333,7 +334,7 @@ final class ConnectionPool {
       made = opening.open();
     } catch (SQLException | RuntimeException e) {
       if (e instanceof SQLException it
-          && (SqlCodes.isServerFull(it) || SqlErrorKind.ofPostgres(it) == SqlErrorKind.DENIED)) {
+          && (SqlStates.isServerFull(it) || SqlErrorKind.ofPostgres(it) == SqlErrorKind.DENIED)) {
         return;
       }
       retireAll();

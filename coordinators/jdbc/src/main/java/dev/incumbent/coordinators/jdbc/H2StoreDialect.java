@@ -1,7 +1,8 @@
 package dev.incumbent.coordinators.jdbc;
 
 import dev.incumbent.coordinators.jdbc.internal.H2Mode;
-import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates.SqlErrorKind;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.StoreCapabilities;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -45,10 +45,6 @@ final class H2StoreDialect implements StoreDialect {
   private static final StoreCapabilities CAPABILITIES =
       new StoreCapabilities(false, Duration.ofMillis(100), Duration.ofSeconds(1));
 
-  private static final Set<Integer> NO_TABLE = Set.of(42102, 42103, 42104);
-
-  private static final int DUPLICATE_KEY = 23505;
-  private static final int TABLE_EXISTS = 42101;
   private static final int ALREADY_OPEN = 90020;
   private static final int NOT_FOUND = 90149;
   private static final int ADMIN_RIGHTS_REQUIRED = 90040;
@@ -151,7 +147,7 @@ final class H2StoreDialect implements StoreDialect {
         return false;
       }
     } catch (SQLException e) {
-      if (isDuplicate(e)) {
+      if (SqlStates.isDuplicate(e)) {
         return false;
       }
       throw e;
@@ -200,23 +196,8 @@ final class H2StoreDialect implements StoreDialect {
   }
 
   @Override
-  public boolean isSurelyNotDone(SQLException failure) {
-    return SqlCodes.isRefused(failure);
-  }
-
-  @Override
   public boolean isDenied(SQLException failure) {
     return SqlErrorKind.ofH2(failure) == SqlErrorKind.DENIED;
-  }
-
-  @Override
-  public boolean isNoTable(SQLException failure) {
-    return NO_TABLE.contains(failure.getErrorCode());
-  }
-
-  @Override
-  public boolean isDuplicate(SQLException failure) {
-    return failure.getErrorCode() == DUPLICATE_KEY || failure.getErrorCode() == TABLE_EXISTS;
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.incumbent.coordinators.jdbc;
 
 import dev.incumbent.coordinators.jdbc.BatchStatements.RowWrite;
 import dev.incumbent.coordinators.jdbc.ConnectionPool.PooledConnection;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
@@ -122,7 +123,7 @@ final class JdbcCalls {
     try {
       result = work.with(session);
     } catch (SQLException e) {
-      if (dialect.isLockedOut(e) || SqlCodes.isLockTimeout(e)) {
+      if (dialect.isLockedOut(e) || SqlStates.isLockTimeout(e)) {
         lockedRows.timedOut();
       }
       failed(session, e, false);
@@ -145,7 +146,7 @@ final class JdbcCalls {
     if (dialect.isDenied(e)) {
       return denied(e);
     }
-    if (dialect.isSurelyNotDone(e)) {
+    if (SqlStates.isSurelyNotDone(e)) {
       String message = what + " was not changed: " + address.explain(e);
       return new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, message), e);
     }
@@ -212,7 +213,7 @@ final class JdbcCalls {
    */
   private void failed(PooledConnection session, SQLException failure, boolean isScan) {
     oldSnapshot.failed(failure);
-    if (dialect.isReadOnly(failure)) {
+    if (SqlStates.isReadOnly(failure)) {
       PoolCheck.start(address, timeouts);
     }
     if (!dialect.needsNewConnection(failure) && isUsable(session.connection(), failure)) {
@@ -224,7 +225,7 @@ final class JdbcCalls {
 
   private static boolean isUsable(Connection connection, SQLException failure) {
     try {
-      return (SqlCodes.isRefused(failure) || SqlCodes.isCancelled(failure))
+      return (SqlStates.isRefused(failure) || SqlStates.isCancelled(failure))
           && connection.isValid(PROOF_SECONDS);
     } catch (SQLException | RuntimeException | OutOfMemoryError e) {
       return false;
@@ -279,7 +280,7 @@ final class JdbcCalls {
 
   /** A missing table may mean that the cluster id is gone too, so a new connection checks. */
   private void requireTables(SQLException failure) {
-    if (!dialect.isNoTable(failure)) {
+    if (!SqlStates.isNoTableInSchema(failure)) {
       return;
     }
     PooledConnection session = take("the elections", false);

@@ -1,7 +1,8 @@
 package dev.incumbent.coordinators.jdbc;
 
 import dev.incumbent.coordinators.jdbc.internal.MysqlSettings;
-import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates.SqlErrorKind;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
 import java.lang.System.Logger;
@@ -16,7 +17,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -96,22 +96,7 @@ final class MysqlStoreDialect implements StoreDialect {
           + " it with --single-transaction";
 
   private static final int LOCK_WAIT_TIMEOUT = 1205;
-  private static final int TABLE_EXISTS = 1050;
-  private static final int DUPLICATE_KEY = 1062;
-  private static final int NO_TABLE = 1146;
   private static final int UNKNOWN_DATABASE = 1049;
-
-  /** Errors for a read-only server or transaction, as with {@code --read-only}. */
-  private static final Set<Integer> READ_ONLY = Set.of(1036, 1290, 1792, 1836, 1874);
-
-  /**
-   * Errors that had no effect, although their SQL state is generic or that of a lost connection:
-   * record changed, disk or table full, packet too large, lock wait timeout, interrupted
-   * (impossible once committing), wrong binary log format, statement timeout, and check constraint
-   * violated.
-   */
-  private static final Set<Integer> NOT_DONE =
-      Set.of(1020, 1021, 1114, 1153, 1205, 1317, 1665, 1969, 3819);
 
   /** How long to wait for the server's response after its lock timeout has expired. */
   private static final int ANSWER_MILLIS = 150;
@@ -291,15 +276,6 @@ final class MysqlStoreDialect implements StoreDialect {
   }
 
   @Override
-  public boolean isSurelyNotDone(SQLException failure) {
-    int code = failure.getErrorCode();
-    boolean told = !SqlCodes.state(failure).startsWith("HY");
-    return NOT_DONE.contains(code)
-        || READ_ONLY.contains(code)
-        || (told && SqlCodes.isRefused(failure));
-  }
-
-  @Override
   public boolean isLockedOut(SQLException failure) {
     return failure.getErrorCode() == LOCK_WAIT_TIMEOUT;
   }
@@ -310,24 +286,9 @@ final class MysqlStoreDialect implements StoreDialect {
   }
 
   @Override
-  public boolean isReadOnly(SQLException failure) {
-    return READ_ONLY.contains(failure.getErrorCode());
-  }
-
-  @Override
   public boolean isDenied(SQLException failure) {
     return SqlErrorKind.ofMysql(failure) == SqlErrorKind.DENIED
         || MysqlSettings.MULTI_PRIMARY_STATE.equals(failure.getSQLState());
-  }
-
-  @Override
-  public boolean isNoTable(SQLException failure) {
-    return failure.getErrorCode() == NO_TABLE;
-  }
-
-  @Override
-  public boolean isDuplicate(SQLException failure) {
-    return failure.getErrorCode() == DUPLICATE_KEY || failure.getErrorCode() == TABLE_EXISTS;
   }
 
   @Override
@@ -338,6 +299,6 @@ final class MysqlStoreDialect implements StoreDialect {
     if (isLockedOut(failure)) {
       return LOCKED;
     }
-    return isReadOnly(failure) ? "elections need the primary" : "";
+    return SqlStates.isReadOnly(failure) ? "elections need the primary" : "";
   }
 }

@@ -1,6 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates.SqlErrorKind;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
 import java.nio.file.Files;
@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 
 /**
  * SQLite in a file with a write-ahead log: one writer at a time, and readers that never wait.
@@ -50,15 +49,8 @@ final class SqliteStoreDialect implements StoreDialect {
 
   private static final int ERROR = 1;
   private static final int BUSY = 5;
-  private static final int LOCKED = 6;
   private static final int CANNOT_OPEN = 14;
-  private static final int SCHEMA_CHANGED = 17;
-  private static final int CONSTRAINT = 19;
   private static final int NOT_A_DATABASE = 26;
-
-  /** Errors that precede any write. Code 3 is a missing permission, and 8 a read-only file. */
-  private static final Set<Integer> NOT_DONE =
-      Set.of(ERROR, 3, BUSY, LOCKED, 8, CANNOT_OPEN, CONSTRAINT, NOT_A_DATABASE);
 
   private SqliteStoreDialect() {}
 
@@ -209,25 +201,8 @@ final class SqliteStoreDialect implements StoreDialect {
   }
 
   @Override
-  public boolean isSurelyNotDone(SQLException failure) {
-    return NOT_DONE.contains(failure.getErrorCode());
-  }
-
-  @Override
   public boolean isDenied(SQLException failure) {
     return SqlErrorKind.ofSqlite(failure) == SqlErrorKind.DENIED;
-  }
-
-  @Override
-  public boolean isNoTable(SQLException failure) {
-    // SCHEMA_CHANGED occurs if another connection creates a table during this one's lookup.
-    return (failure.getErrorCode() == ERROR || failure.getErrorCode() == SCHEMA_CHANGED)
-        && String.valueOf(failure.getMessage()).contains("no such table");
-  }
-
-  @Override
-  public boolean isDuplicate(SQLException failure) {
-    return failure.getErrorCode() == CONSTRAINT;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.Sighting;
@@ -152,9 +153,6 @@ interface StoreDialect {
    */
   boolean change(PreparedStatement statement) throws SQLException;
 
-  /** Whether a change that failed with this error definitely had no effect. */
-  boolean isSurelyNotDone(SQLException failure);
-
   /** Whether the login or a privilege was refused: nothing was done, and a retry will not help. */
   boolean isDenied(SQLException failure);
 
@@ -164,23 +162,15 @@ interface StoreDialect {
     return driver.connect(url, properties);
   }
 
-  /** Whether the error shows that the connection's server is read-only. */
-  default boolean isReadOnly(SQLException failure) {
-    return false;
-  }
-
   /**
    * Whether this connection would repeat the error even after its cause is gone. A session keeps
    * its user after a rotation, and PostgreSQL hides the tables of a schema that it may not use.
    */
   default boolean needsNewConnection(SQLException failure) {
-    return isReadOnly(failure) || isDenied(failure) || isNoTable(failure);
+    return SqlStates.isReadOnly(failure)
+        || isDenied(failure)
+        || SqlStates.isNoTableInSchema(failure);
   }
-
-  boolean isNoTable(SQLException failure);
-
-  /** Whether the error means that a row or a table already exists. */
-  boolean isDuplicate(SQLException failure);
 
   /** Whether a change failed because another process or session kept a lock. */
   default boolean isLockedOut(SQLException failure) {

@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates.SqlErrorKind;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -12,7 +13,6 @@ import java.util.UUID;
 /** Finds or creates the election tables. Several processes may do so concurrently. */
 final class StoreSchema {
   private static final int ATTEMPTS = 3;
-  private static final String NO_SCHEMA = "3F000";
 
   private StoreSchema() {}
 
@@ -26,7 +26,7 @@ final class StoreSchema {
         }
         dialect.requireNoOtherTables(connection);
       } catch (SQLException e) {
-        if (!dialect.isNoTable(e)) {
+        if (!SqlStates.isNoTableInSchema(e)) {
           throw e;
         }
         dialect.requireNoOtherTables(connection);
@@ -45,7 +45,7 @@ final class StoreSchema {
     try {
       return find(connection, dialect);
     } catch (SQLException e) {
-      if (dialect.isNoTable(e)) {
+      if (SqlStates.isNoTableInSchema(e)) {
         return Optional.empty();
       }
       throw e;
@@ -74,10 +74,10 @@ final class StoreSchema {
   private static void make(Connection connection, StoreDialect dialect) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       for (String one : dialect.schema()) {
-        ignoringDuplicates(dialect, () -> createTable(statement, one, dialect));
+        ignoringDuplicates(() -> createTable(statement, one, dialect));
       }
     } catch (SQLException e) {
-      if (SqlErrorKind.of(e) == SqlErrorKind.TEMPORARY && !dialect.isReadOnly(e)) {
+      if (SqlErrorKind.of(e) == SqlErrorKind.TEMPORARY && !SqlStates.isReadOnly(e)) {
         throw e;
       }
       String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
@@ -102,10 +102,10 @@ final class StoreSchema {
       statement.execute(table);
     } catch (SQLException e) {
       Optional<String> schema = dialect.createSchema();
-      if (schema.isEmpty() || !SqlCodes.state(e).equals(NO_SCHEMA)) {
+      if (schema.isEmpty() || !SqlStates.isNoSuchSchema(e)) {
         throw e;
       }
-      ignoringDuplicates(dialect, () -> statement.execute(schema.get()));
+      ignoringDuplicates(() -> statement.execute(schema.get()));
       statement.execute(table);
     }
   }
@@ -114,7 +114,7 @@ final class StoreSchema {
   private static void name(Connection connection, StoreDialect dialect) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(dialect.nameCluster())) {
       statement.setString(1, UUID.randomUUID().toString());
-      ignoringDuplicates(dialect, () -> dialect.change(statement));
+      ignoringDuplicates(() -> dialect.change(statement));
     }
   }
 
@@ -122,11 +122,11 @@ final class StoreSchema {
     void run() throws SQLException;
   }
 
-  private static void ignoringDuplicates(StoreDialect dialect, Step step) throws SQLException {
+  private static void ignoringDuplicates(Step step) throws SQLException {
     try {
       step.run();
     } catch (SQLException e) {
-      if (!dialect.isDuplicate(e)) {
+      if (!SqlStates.isDuplicate(e)) {
         throw e;
       }
     }

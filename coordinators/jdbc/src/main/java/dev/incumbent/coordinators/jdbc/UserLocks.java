@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -7,10 +8,8 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.Wrapper;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +60,11 @@ final class UserLocks extends SessionLocks {
     }
     if (isLent()) {
       dedicated.start(this::hold);
-    } else if (address.pool().filter(it -> size(it) < MIN_POOL_SIZE).isPresent()) {
+    } else if (address
+        .pool()
+        .filter(it -> ApplicationPool.hikariSize(it) < MIN_POOL_SIZE)
+        .isPresent()) {
+      // In a pool of unknown size, the lock could take the application's last connection.
       reportUnavailable(
           "it keeps one more connection, so the data source must be a HikariCP pool of at least "
               + MIN_POOL_SIZE
@@ -163,23 +166,6 @@ final class UserLocks extends SessionLocks {
     return DriverConnections.findSessionId(connection)
         .filter(greeted -> greeted.intValue() == (int) sessionId)
         .isPresent();
-  }
-
-  /** The pool's size; 0 if unknown, since the lock could take the application's last connection. */
-  private static int size(Wrapper pool) {
-    return findNumber(pool, "com.zaxxer.hikari.HikariDataSource", "getMaximumPoolSize")
-        .map(Number::intValue)
-        .orElse(0);
-  }
-
-  /** By reflection, because this module depends on neither the drivers nor the pool. */
-  private static Optional<Number> findNumber(Wrapper wrapper, String className, String getter) {
-    try {
-      Class<?> type = Class.forName(className);
-      return Optional.ofNullable((Number) type.getMethod(getter).invoke(wrapper.unwrap(type)));
-    } catch (ReflectiveOperationException | SQLException | RuntimeException | LinkageError e) {
-      return Optional.empty();
-    }
   }
 
   /** The names are shared by all databases of a server. */

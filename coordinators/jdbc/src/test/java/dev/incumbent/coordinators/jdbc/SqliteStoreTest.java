@@ -3,6 +3,7 @@ package dev.incumbent.coordinators.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.UnavailableException;
 import java.net.URI;
@@ -58,8 +59,8 @@ final class SqliteStoreTest extends StoreContract {
         new SQLException(changed.formatted("no such table: incumbent_coordinator"), null, 17);
     SQLException other = new SQLException(changed.formatted("schema has changed"), null, 17);
 
-    assertThat(SqliteStoreDialect.INSTANCE.isNoTable(missing)).isTrue();
-    assertThat(SqliteStoreDialect.INSTANCE.isNoTable(other)).isFalse();
+    assertThat(SqlStates.isNoTableInSchema(missing)).isTrue();
+    assertThat(SqlStates.isNoTableInSchema(other)).isFalse();
   }
 
   @Test

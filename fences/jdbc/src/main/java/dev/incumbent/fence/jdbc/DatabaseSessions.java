@@ -79,7 +79,7 @@ public final class DatabaseSessions implements FencingAction {
 
   @Override
   public void fence(FencingTarget target) throws SQLException, InterruptedException {
-    try (BorrowedConnection borrowed = BorrowedConnection.of(dataSource, dialects, true)) {
+    try (BorrowedConnection borrowed = BorrowedConnection.forStatements(dataSource, dialects, 0)) {
       requirePostgres(borrowed.connection());
       boolean onlyWaits = pgpool.forbidsTermination(borrowed.connection());
       String sql = END.formatted(onlyWaits ? "pid" : "pg_terminate_backend(pid)");

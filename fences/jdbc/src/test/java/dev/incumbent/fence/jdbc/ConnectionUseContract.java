@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;

@@ -1,9 +1,9 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.JdbcScript.Call;
 import dev.incumbent.fence.jdbc.JdbcScript.Kind;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -16,18 +16,27 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import javax.sql.XAConnection;
 
 /**
- * Operations beyond JDBC on HikariCP, Agroal, DBCP 2 and Tomcat's pool.
+ * Operations beyond JDBC on HikariCP, Agroal, DBCP 2 and Tomcat's pool, for the coordinator, the
+ * fence and jobs.
  *
  * <p>Threads: thread-safe.
  */
 @SuppressWarnings("ReferenceEquality")
 public final class ApplicationPool {
+  public static final String HIKARI_PACKAGE = "com.zaxxer.hikari.";
+
+  /** A pool that fails fast must still be able to fill itself over a slow link. */
+  private static final long MIN_LOGIN_SECONDS = 10;
+
+  private static final String TRANSACTION_AWARE =
+      "org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy";
   private static final Logger LOG = System.getLogger(ApplicationPool.class.getName());
   private static final String HIKARI_CONNECTION = "com.zaxxer.hikari.pool.ProxyConnection";
   private static final String AGROAL_FLUSH = "io.agroal.api.AgroalDataSource$FlushMode";
@@ -85,6 +94,45 @@ public final class ApplicationPool {
           ? (DataSource) OptionalTypes.read(own, "application").orElse(source)
           : source;
     } catch (SQLException | RuntimeException e) {
+      return source;
+    }
+  }
+
+  /** Returns the target of Spring's proxy that joins the caller's transaction, or the argument. */
+  public static DataSource outsideTransactions(DataSource source) throws SQLException {
+    return source.getClass().getName().equals(TRANSACTION_AWARE)
+        ? (DataSource) call(source, "getTargetDataSource")
+        : source;
+  }
+
+  /**
+   * HikariCP opens all connections on one thread, so a login that is never answered empties the
+   * pool permanently. It passes its connection timeout to {@code DriverManager}, where PostgreSQL's
+   * driver ignores it. A timeout in the URL takes precedence, and a running pool cannot be changed.
+   */
+  public static void limitLogins(DataSource source) {
+    if (findHikari(source, "isClosed").equals(false)
+        && findHikari(source, "getHikariPoolMXBean") instanceof DataSource
+        && findHikari(source, "getJdbcUrl") instanceof String url
+        && url.startsWith("jdbc:postgresql:")
+        && findHikari(source, "getConnectionTimeout") instanceof Long millis
+        && findHikari(source, "getDataSourceProperties") instanceof Properties driver) {
+      driver.putIfAbsent(
+          "loginTimeout", Long.toString(Math.max(MIN_LOGIN_SECONDS, millis / 1_000)));
+    }
+  }
+
+  /** The maximum size of a HikariCP pool; 0 for any other. */
+  public static int hikariSize(DataSource source) {
+    return findHikari(source, "getMaximumPoolSize") instanceof Integer size ? size : 0;
+  }
+
+  /** The getter's result; a data source if that is null, or if the pool is not HikariCP. */
+  private static Object findHikari(DataSource source, String getter) {
+    try {
+      Optional<Object> pool = unwrap(source, Product.HIKARI.className);
+      return pool.isPresent() ? call(pool.get(), getter) : source;
+    } catch (SQLException e) {
       return source;
     }
   }
@@ -271,7 +319,7 @@ public final class ApplicationPool {
    * trace for each one that is aborted. Use it only if the connection ends by being discarded.
    */
   public static Connection withoutErrorLog(Connection lent) throws SQLException {
-    if (!lent.getClass().getName().startsWith("com.zaxxer.hikari.")) {
+    if (!lent.getClass().getName().startsWith(HIKARI_PACKAGE)) {
       return lent;
     }
     Connection below = lent.unwrap(Connection.class);

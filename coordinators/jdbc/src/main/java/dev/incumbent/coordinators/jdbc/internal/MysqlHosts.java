@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc.internal;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates.SqlErrorKind;
 import dev.incumbent.spi.internal.JdbcHosts;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;

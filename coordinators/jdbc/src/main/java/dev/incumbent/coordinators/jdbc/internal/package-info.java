@@ -1,4 +1,4 @@
-/** What the JDBC coordinator, the JDBC fence and the starter share. Not API. */
+/** What the JDBC coordinator, the JDBC fence and jobs share. Not API. */
 @ApiStatus.Internal
 @NullMarked
 package dev.incumbent.coordinators.jdbc.internal;

@@ -1,5 +1,6 @@
 package dev.incumbent.jobs.internal.runner;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.jobs.RunRecord;
@@ -60,7 +61,7 @@ public record JobResultWriter(
     try {
       return update(started, result);
     } catch (SQLException e) {
-      if (!JobTable.isRejectedText(e)) {
+      if (!SqlStates.isRejectedText(e)) {
         throw e;
       }
       return update(started, inAscii(result));

@@ -2,9 +2,10 @@ package dev.incumbent.jobs.internal.table;
 
 import static dev.incumbent.jobs.internal.schedule.JobCodec.MAX_DETAIL;
 
+import dev.incumbent.coordinators.jdbc.internal.OtherSchemas;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.SqlDialect;
-import dev.incumbent.fence.jdbc.internal.CompanionTables;
 import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.RunRecord;
@@ -46,12 +47,6 @@ public final class JobTable {
 
   /** Bounds the work of one run after the history size was lowered. */
   private static final int PRUNED_PER_RUN = 100;
-
-  /** MySQL reports it without a specific SQL state. */
-  private static final int INCORRECT_STRING_VALUE = 1366;
-
-  /** A syntax error, as under {@code sql_mode = ORACLE}; a statement that cannot be prepared. */
-  private static final List<Integer> NOT_PARSED = List.of(1064, 1295);
 
   private static final String DDL =
       """
@@ -232,7 +227,10 @@ public final class JobTable {
   /** An empty table counts as missing, because a migration may have created it in a new schema. */
   public void requireNoOther(Connection connection, boolean exists) throws SQLException {
     if (dialect == SqlDialect.POSTGRESQL && schema.isEmpty() && !(exists && hasRow(connection))) {
-      CompanionTables.requireNoOther(connection, NAME);
+      OtherSchemas.requireNone(
+          connection,
+          NAME,
+          "set incumbent.schema, or schema(NAME) on the FencedDataSource's builder");
     }
   }
 
@@ -492,7 +490,7 @@ public final class JobTable {
       boolean written = query(connection, sql, row -> row.getBoolean("written"), values).get(0);
       return written ? StartOutcome.COMMITTED : StartOutcome.NOT_WRITTEN;
     } catch (SQLException e) {
-      if (NOT_PARSED.contains(e.getErrorCode())) {
+      if (SqlStates.isNotParsed(e)) {
         return StartOutcome.NOT_WRITTEN;
       }
       throw e;
@@ -602,17 +600,11 @@ public final class JobTable {
 
   private static void executeUnfenced(Connection connection, String sql) throws SQLException {
     boolean _ =
-        JobConnection.withoutFence(() -> {
+        JobTableAccess.withoutFence(() -> {
           try (Statement statement = connection.createStatement()) {
             return statement.execute(sql);
           }
         });
-  }
-
-  /** Whether a text is too long for its column, or is not in the database's encoding. */
-  public static boolean isRejectedText(SQLException e) {
-    return String.valueOf(e.getSQLState()).startsWith("22")
-        || e.getErrorCode() == INCORRECT_STRING_VALUE;
   }
 
   /** A form that every encoding can hold, also if the column's length counts bytes. */

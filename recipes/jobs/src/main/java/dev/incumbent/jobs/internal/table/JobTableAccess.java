@@ -1,11 +1,15 @@
 package dev.incumbent.jobs.internal.table;
 
+import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
 import dev.incumbent.fence.jdbc.internal.connections.JtaSuspension;
+import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +24,7 @@ public final class JobTableAccess {
   private final DataSource database;
   private final Optional<String> schema;
   private final Optional<String> clock;
+  private final DialectSource dialects = new DialectSource(Optional.empty());
   private volatile @Nullable JobTable table;
 
   public JobTableAccess(DataSource database, Optional<String> schema, Optional<String> clock) {
@@ -39,22 +44,33 @@ public final class JobTableAccess {
 
   /** Not through {@code unfenced()}, so that the fence notices a vanished primary (L-7). */
   public <T> T autoCommit(TableWork<T> work) throws SQLException {
-    return JobConnection.withoutFence(() -> {
-      var suspension = new JtaSuspension(database);
+    return withoutFence(() -> {
+      DataSource pool = ApplicationPool.outsideTransactions(database);
+      var suspension = new JtaSuspension(pool);
       try (suspension;
-          var borrowed = JobConnection.open(database, true, NETWORK_TIMEOUT_MILLIS)) {
-        return work.run(table(borrowed.get()), borrowed.get());
+          var borrowed = BorrowedConnection.forStatements(pool, dialects, NETWORK_TIMEOUT_MILLIS)) {
+        return work.run(table(borrowed.connection()), borrowed.connection());
       }
     });
   }
 
   /** Runs bookkeeping in a transaction that is fenced by the calling thread's leadership. */
   public <T> T transaction(FencedDataSource fenced, TableWork<T> work) throws SQLException {
-    try (JobConnection borrowed = JobConnection.open(fenced, false, NETWORK_TIMEOUT_MILLIS)) {
-      table(borrowed.get()).lowerIsolation(borrowed.get());
-      T result = work.run(table(borrowed.get()), borrowed.get());
+    try (var borrowed = BorrowedConnection.forTransaction(fenced, NETWORK_TIMEOUT_MILLIS)) {
+      table(borrowed.connection()).lowerIsolation(borrowed.connection());
+      T result = work.run(table(borrowed.connection()), borrowed.connection());
       borrowed.commit();
       return result;
+    }
+  }
+
+  static <T> T withoutFence(Callable<T> work) throws SQLException {
+    try {
+      return FencedDataSource.withoutFence(work);
+    } catch (SQLException | RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.check;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fence.jdbc.FenceDatabase;
@@ -15,7 +16,6 @@ import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.IdleLimit;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.TaskLock;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.internal.TimeLeft;

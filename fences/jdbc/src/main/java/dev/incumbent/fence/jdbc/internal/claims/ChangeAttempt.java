@@ -1,6 +1,7 @@
 package dev.incumbent.fence.jdbc.internal.claims;
 
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.fence.jdbc.FenceDatabase;
 import dev.incumbent.fence.jdbc.FenceRecord;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
@@ -11,7 +12,6 @@ import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ClaimStart;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.RaiseOutcome;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceTable;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

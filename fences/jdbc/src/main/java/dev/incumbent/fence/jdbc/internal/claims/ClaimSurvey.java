@@ -191,7 +191,8 @@ public final class ClaimSurvey {
     if (!(dialects.known().orElse(null) instanceof PostgresFenceDialect dialect)) {
       return Optional.empty();
     }
-    try (BorrowedConnection claims = BorrowedConnection.of(config.claims(), dialects, true)) {
+    try (BorrowedConnection claims =
+        BorrowedConnection.forStatements(config.claims(), dialects, 0)) {
       EvictionReach found = learnReach(claims.connection());
       if (found.condition().equals(EvictionReach.NO_SESSION)) {
         return Optional.of(found.obstacle() + ". " + found.remedy());
@@ -225,7 +226,8 @@ public final class ClaimSurvey {
 
   /** After a credential rotation, the old user's result would time out healthy writers. */
   private void refreshReach() {
-    try (BorrowedConnection claims = BorrowedConnection.of(config.claims(), dialects, true)) {
+    try (BorrowedConnection claims =
+        BorrowedConnection.forStatements(config.claims(), dialects, 0)) {
       var _ = learnReach(claims.connection());
     } catch (SQLException | RuntimeException e) {
       LOG.log(Level.DEBUG, "The connection of a claim could not be examined", e);
@@ -250,11 +252,13 @@ public final class ClaimSurvey {
   public Optional<String> findEvictionProblem() throws SQLException {
     FenceDialect dialect;
     EvictionReach found;
-    try (BorrowedConnection claims = BorrowedConnection.of(config.claims(), dialects, true)) {
+    try (BorrowedConnection claims =
+        BorrowedConnection.forStatements(config.claims(), dialects, 0)) {
       dialect = dialects.of(claims.connection());
       found = learnReach(claims.connection());
     }
-    try (BorrowedConnection writes = BorrowedConnection.of(config.writes(), dialects, true)) {
+    try (BorrowedConnection writes =
+        BorrowedConnection.forStatements(config.writes(), dialects, 0)) {
       writers.inspect(writes.connection());
       if (writers.forbidsTermination()) {
         found = EvictionReach.none(PgpoolProbe.OBSTACLE, PgpoolProbe.REMEDY);

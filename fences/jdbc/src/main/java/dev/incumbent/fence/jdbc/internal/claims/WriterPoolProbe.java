@@ -74,7 +74,8 @@ final class WriterPoolProbe {
   }
 
   private void borrowAndProbe(CountDownLatch done) {
-    try (BorrowedConnection writes = BorrowedConnection.of(config.writes(), dialects, true)) {
+    try (BorrowedConnection writes =
+        BorrowedConnection.forStatements(config.writes(), dialects, 0)) {
       var _ = probe.findDetaches(writes.connection());
     } catch (SQLException | RuntimeException e) {
       System.getLogger(WriterPoolProbe.class.getName())

@@ -1,11 +1,11 @@
 package dev.incumbent.fence.jdbc.internal.connections;
 
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.error.Failure;
+import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlWork;
 import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -16,8 +16,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection borrowed from a pool. {@link #close} returns it with no open transaction and its
- * original autocommit mode, or has the pool replace it.
+ * A connection that the fence or jobs have borrowed from a pool. {@link #close} returns it with no
+ * open transaction and its original settings, or has the pool replace it.
  *
  * <p>A data source may hand out the connection of the caller's current transaction, as Spring's
  * {@code TransactionAwareDataSourceProxy} does. If the caller has written in that transaction, it
@@ -27,51 +27,71 @@ public final class BorrowedConnection implements AutoCloseable {
   private static final Logger LOG = System.getLogger(BorrowedConnection.class.getName());
 
   private final Connection connection;
-  private final boolean autocommitBefore;
 
+  /** A leader's connection of a {@link FencedDataSource}, which ends broken sessions itself. */
+  private final boolean isFenced;
+
+  /** False while the connection's transaction may be the caller's. */
+  private boolean isOwned;
+
+  private boolean autocommitBefore;
+  private boolean hasSetTimeout;
   private List<String> undo = List.of();
   private boolean ended;
   private volatile boolean isTainted;
   private @Nullable WatchedConnection watched;
 
-  private BorrowedConnection(Connection connection, boolean autocommitBefore) {
+  private BorrowedConnection(Connection connection, boolean isFenced) {
     this.connection = connection;
-    this.autocommitBefore = autocommitBefore;
+    this.isFenced = isFenced;
   }
 
   /**
-   * Borrows a connection.
+   * Borrows a connection in autocommit mode.
    *
+   * @param timeoutMillis the network timeout, unless the connection has its own; 0 for none
    * @throws dev.incumbent.error.RejectedException if it is in a transaction that has written
    */
-  public static BorrowedConnection of(
-      DataSource dataSource, DialectSource dialects, boolean autocommit) throws SQLException {
-    return of(dataSource.getConnection(), dialects, autocommit);
+  public static BorrowedConnection forStatements(
+      DataSource source, DialectSource dialects, int timeoutMillis) throws SQLException {
+    return open(take(source), dialects, true, timeoutMillis);
   }
 
-  /** Wraps a connection that was just borrowed, and closes it if that fails. */
-  static BorrowedConnection of(Connection connection, DialectSource dialects, boolean autocommit)
+  /**
+   * Borrows a connection for a transaction of the calling thread's leadership. Call it only on a
+   * thread that has no transaction: it cannot look for one, because a statement would be fenced.
+   */
+  public static BorrowedConnection forTransaction(FencedDataSource source, int timeoutMillis)
       throws SQLException {
-    BorrowedConnection borrowed;
+    return open(take(source), null, false, timeoutMillis);
+  }
+
+  /** HikariCP starts a thread to open a connection, which fails in a shortage. */
+  private static Connection take(DataSource source) throws SQLException {
     try {
-      borrowed = new BorrowedConnection(connection, connection.getAutoCommit());
-      if (!borrowed.autocommitBefore) {
-        requireNothingWritten(connection, dialects.of(connection));
-      } else if (!autocommit) {
-        var _ = dialects.of(connection); // Its first query would start the transaction.
-      }
-    } catch (SQLException | RuntimeException | Error e) {
-      if (e instanceof SQLException error && SqlStates.isConnectionLost(error)) {
-        DriverConnections.discard(connection);
-      } else {
-        connection.close();
-      }
-      throw e;
+      return source.getConnection();
+    } catch (OutOfMemoryError e) {
+      throw new SQLException("The pool could not provide a connection: " + e, "08001", e);
     }
+  }
+
+  /**
+   * Wraps a connection that was just borrowed, and closes it if that fails.
+   *
+   * @param dialects null if the connection {@link #isFenced}
+   */
+  private static BorrowedConnection open(
+      Connection connection,
+      @Nullable DialectSource dialects,
+      boolean autocommit,
+      int timeoutMillis)
+      throws SQLException {
+    BorrowedConnection borrowed = new BorrowedConnection(connection, dialects == null);
     try {
-      borrowed.begin(autocommit);
+      borrowed.begin(dialects, autocommit, timeoutMillis);
       return borrowed;
     } catch (SQLException | RuntimeException | Error e) {
+      borrowed.isTainted = e instanceof SQLException error && SqlStates.isConnectionLost(error);
       borrowed.close();
       throw e;
     }
@@ -84,6 +104,8 @@ public final class BorrowedConnection implements AutoCloseable {
   }
 
   /**
+   * Wraps and watches a connection, after a first step on it.
+   *
    * @param first runs before any statement has started a transaction
    */
   public static BorrowedConnection of(
@@ -92,7 +114,7 @@ public final class BorrowedConnection implements AutoCloseable {
     Runnable release = watched::exit;
     watched.enterUntilClosed();
     try {
-      BorrowedConnection borrowed = of(watched.connection(), dialects, autocommit);
+      BorrowedConnection borrowed = open(watched.connection(), dialects, autocommit, 0);
       borrowed.watched = watched;
       release = borrowed::close;
       var _ = dialects.of(borrowed.connection);
@@ -126,6 +148,11 @@ public final class BorrowedConnection implements AutoCloseable {
     isTainted = true;
   }
 
+  public void commit() throws SQLException {
+    connection.commit();
+    hasCommitted();
+  }
+
   /** Records a commit, so that {@link #close} skips the rollback. No transaction may follow. */
   public void hasCommitted() {
     ended = true;
@@ -136,30 +163,60 @@ public final class BorrowedConnection implements AutoCloseable {
     undo = statements;
   }
 
+  /** Never throws: an error here must not make a committed transaction look failed. */
   @Override
   public void close() {
     boolean isClean = false;
     try {
-      if (!ended && !connection.getAutoCommit()) {
-        UnnamedStatements.rollback(connection);
+      if (isOwned) {
+        restore();
       }
-      for (String statement : undo) {
-        UnnamedStatements.execute(connection, statement);
-      }
-      if (connection.getAutoCommit() != autocommitBefore) {
-        connection.setAutoCommit(autocommitBefore);
+      if (hasSetTimeout) {
+        connection.setNetworkTimeout(Runnable::run, 0);
       }
       isClean = true;
-    } catch (SQLException e) {
-      LOG.log(Level.DEBUG, "Discarding a connection instead of returning it to the pool", e);
+    } catch (SQLException | RuntimeException | OutOfMemoryError e) {
+      LOG.log(Level.DEBUG, "A connection could not be reset", e);
     } finally {
       release(isClean);
     }
   }
 
-  /** A pool's validation query may have started a transaction whose snapshot is too old. */
-  private void begin(boolean autocommit) throws SQLException {
-    if (!autocommitBefore) {
+  private void restore() throws SQLException {
+    if (!ended && isFenced) {
+      connection.rollback();
+    } else if (!ended && !connection.getAutoCommit()) {
+      UnnamedStatements.rollback(connection);
+    }
+    for (String statement : undo) {
+      UnnamedStatements.execute(connection, statement);
+    }
+    if (connection.getAutoCommit() != autocommitBefore) {
+      connection.setAutoCommit(autocommitBefore);
+    }
+  }
+
+  private void begin(@Nullable DialectSource dialects, boolean autocommit, int timeoutMillis)
+      throws SQLException {
+    autocommitBefore = connection.getAutoCommit();
+    if (timeoutMillis > 0 && connection.getNetworkTimeout() == 0) {
+      connection.setNetworkTimeout(Runnable::run, timeoutMillis);
+      hasSetTimeout = true;
+    }
+    if (dialects != null && !autocommitBefore && dialects.of(connection).hasWritten(connection)) {
+      throw Failure.rejected(
+              "connection of the data source",
+              "in a caller's transaction that has uncommitted writes",
+              "a connection outside a transaction: use a data source that does not join it. To"
+                  + " fence that transaction, call check(connection, writer) in it")
+          .toException();
+    }
+    if (dialects != null && !autocommit) {
+      var _ = dialects.of(connection); // Its first query would start the transaction.
+    }
+    isOwned = true;
+    if (!autocommitBefore && !isFenced) {
+      // A pool's validation query may have started a transaction whose snapshot is too old.
       UnnamedStatements.rollback(connection);
     }
     if (autocommitBefore != autocommit) {
@@ -167,27 +224,15 @@ public final class BorrowedConnection implements AutoCloseable {
     }
   }
 
-  private static void requireNothingWritten(Connection connection, FenceDialect dialect)
-      throws SQLException {
-    if (dialect.hasWritten(connection)) {
-      throw Failure.rejected(
-              "connection of the fence's data source",
-              "in a caller's transaction that has uncommitted writes",
-              "a connection outside a transaction: call check(connection, writer) in that"
-                  + " transaction, or give the fence a data source that does not join it")
-          .toException();
-    }
-  }
-
   /** A connection that cannot roll back must not reach its next user with a transaction open. */
   private void release(boolean isClean) {
     try {
-      if (isClean && !isTainted && !connection.isClosed()) {
+      if (isFenced || (isClean && !isTainted && !connection.isClosed())) {
         connection.close();
       } else {
         DriverConnections.discard(connection);
       }
-    } catch (SQLException | OutOfMemoryError e) {
+    } catch (SQLException | RuntimeException | OutOfMemoryError e) {
       LOG.log(Level.DEBUG, "A connection could not be closed", e);
     } finally {
       if (watched != null) {

@@ -2,11 +2,11 @@ package dev.incumbent.fence.jdbc.internal.connections;
 
 import static dev.incumbent.fence.jdbc.FenceDatabase.tryExecute;
 
+import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
-import dev.incumbent.fence.jdbc.internal.drivers.HikariPools;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.threads.internal.ThreadStarts;
 import java.sql.Connection;
@@ -97,8 +97,8 @@ public final class FailoverWatch {
     this.threads = threads;
     this.servers = new ServerIdentities(dialects);
     this.primary = new PrimaryProbe(config, servers);
-    HikariPools.limitLogins(config.writes());
-    HikariPools.limitLogins(config.claims());
+    ApplicationPool.limitLogins(config.writes());
+    ApplicationPool.limitLogins(config.claims());
   }
 
   public WatchedConnection watch(Connection connection) {

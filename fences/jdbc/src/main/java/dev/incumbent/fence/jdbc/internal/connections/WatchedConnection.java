@@ -2,11 +2,11 @@ package dev.incumbent.fence.jdbc.internal.connections;
 
 import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ServerIdentity;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fencing.internal.SqlCommands;
 import dev.incumbent.spi.internal.Causes;
 import java.lang.System.Logger;
@@ -309,7 +309,7 @@ public final class WatchedConnection extends FailoverWatch.Waiter {
     Connection known = physical;
     Connection found = known == null ? DriverConnections.physical(connection) : known;
     // HikariCP replaces a broken connection with a proxy on which even hashCode() fails.
-    return DriverProxy.isOf(DriverProxy.HIKARI, found) ? connection : found;
+    return DriverProxy.isOf(ApplicationPool.HIKARI_PACKAGE, found) ? connection : found;
   }
 
   private void abort(String reason) {

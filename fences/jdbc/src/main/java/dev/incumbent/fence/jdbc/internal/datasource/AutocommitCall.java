@@ -1,9 +1,10 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
+import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.fence.jdbc.internal.FenceRefusals;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fencing.internal.SqlCommands;
 import java.lang.reflect.Method;
 import java.sql.BatchUpdateException;
@@ -75,7 +76,7 @@ final class AutocommitCall {
 
   private @Nullable Object run() throws Throwable {
     Object result;
-    if (mayRetry && DriverProxy.isOf(DriverProxy.HIKARI, statement)) {
+    if (mayRetry && DriverProxy.isOf(ApplicationPool.HIKARI_PACKAGE, statement)) {
       // HikariCP would close the connection if it saw the error of an outdated plan.
       result = DriverProxy.passOrAbort(target, statement.unwrap(Statement.class), method, args);
       result = result instanceof ResultSet ? statement.getResultSet() : result;

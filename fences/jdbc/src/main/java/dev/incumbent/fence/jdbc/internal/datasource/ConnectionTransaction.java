@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.election.internal.ParallelStreams;
 import dev.incumbent.error.IncumbentException;
@@ -13,7 +14,6 @@ import dev.incumbent.fence.jdbc.internal.connections.JtaEnlistment;
 import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fencing.internal.SecondConnections;
 import dev.incumbent.fencing.internal.SqlCommands;
 import java.sql.Connection;

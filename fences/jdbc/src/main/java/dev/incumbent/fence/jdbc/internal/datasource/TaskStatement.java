@@ -1,10 +1,10 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.fence.jdbc.internal.datasource.TransactionTasks.PartialFailure;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fencing.internal.SqlCommands;
 import java.lang.reflect.Method;
 import java.sql.SQLException;

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.error.IncumbentException;
@@ -11,7 +12,6 @@ import dev.incumbent.fence.jdbc.internal.dialects.H2FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.SqliteFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.internal.SqlCommands;
 import java.sql.Connection;

@@ -1,7 +1,7 @@
 package dev.incumbent.fence.jdbc.internal.dialects;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.fence.jdbc.FenceRecord;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.internal.SqlCommands;
 import java.sql.Connection;
@@ -338,6 +338,8 @@ public sealed interface FenceDialect
   }
 
   /**
+   * The server that a connection leads to.
+   *
    * @param primary unique to a server and its start time; empty for a standby
    * @param isFixed whether the connection can never move to another server
    * @param isDirect false if it can move without an error, as it can behind a pooler

@@ -1,12 +1,12 @@
 package dev.incumbent.fence.jdbc.internal.dialects;
 
 import dev.incumbent.coordinators.jdbc.internal.H2Mode;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.fence.jdbc.FenceRecord;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.BlockingSession;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ClaimStart;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.RaiseOutcome;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.internal.SqlCommands;
 import java.lang.System.Logger;

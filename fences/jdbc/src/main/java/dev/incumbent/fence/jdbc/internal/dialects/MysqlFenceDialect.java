@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc.internal.dialects;
 
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.coordinators.jdbc.internal.MysqlSettings;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.RejectedException;
@@ -11,7 +12,6 @@ import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ClaimStart;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.RaiseOutcome;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ServerIdentity;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;

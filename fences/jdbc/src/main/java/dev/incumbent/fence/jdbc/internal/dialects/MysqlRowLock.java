@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.dialects;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.error.Failure;
 import dev.incumbent.fence.jdbc.FenceRecord;
 import java.lang.System.Logger;
@@ -62,9 +63,6 @@ final class MysqlRowLock {
   private static final String LOCK_IF_GRANTED =
       "SELECT COUNT(*) INTO granted FROM {table} WHERE scope = ? AND token = ? AND grant_id = ?"
           + (" AND " + MysqlFenceDialect.IS_WRITABLE + " LOCK IN SHARE MODE");
-
-  /** A syntax error, as under {@code sql_mode = ORACLE}; a statement that cannot be prepared. */
-  private static final Set<Integer> NOT_PARSED = Set.of(1064, 1295);
 
   /**
    * MariaDB's driver reports all its settings in its URL. With this one, it replays the whole
@@ -149,7 +147,7 @@ final class MysqlRowLock {
     } catch (SQLException e) {
       // A filter rejects the prepare call without an SQL state. Other errors may have ended the
       // transaction, which locking again would hide.
-      if ((isPrepared || e.getSQLState() != null) && !NOT_PARSED.contains(e.getErrorCode())) {
+      if ((isPrepared || e.getSQLState() != null) && !SqlStates.isNotParsed(e)) {
         throw READ_ONLY_SERVER.contains(e.getErrorCode()) ? readOnly() : e;
       }
       LOG.log(Level.DEBUG, "The fence's check continues with separate statements", e);
@@ -167,7 +165,7 @@ final class MysqlRowLock {
         return !rows.next();
       }
     } catch (SQLException e) {
-      if (NOT_PARSED.contains(e.getErrorCode())) {
+      if (SqlStates.isNotParsed(e)) {
         return false;
       }
       throw e;

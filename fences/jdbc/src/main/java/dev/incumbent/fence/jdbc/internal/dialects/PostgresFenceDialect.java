@@ -1,6 +1,7 @@
 package dev.incumbent.fence.jdbc.internal.dialects;
 
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.fence.jdbc.FenceRecord;
 import dev.incumbent.fence.jdbc.TableProtection;
 import dev.incumbent.fence.jdbc.internal.FenceRefusals;
@@ -12,7 +13,6 @@ import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ServerIdentity;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.fence.jdbc.internal.drivers.PgpoolProbe;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.GrantId;
 import java.sql.Connection;
@@ -613,7 +613,7 @@ public final class PostgresFenceDialect implements FenceDialect {
         return;
       }
     } catch (SQLException e) {
-      if (!SqlStates.isDenied(e)) {
+      if (!SqlStates.lacksPrivilege(e)) {
         throw e;
       }
     }

@@ -1,11 +1,11 @@
 package dev.incumbent.fence.jdbc.internal.dialects;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.error.Failure;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.BlockingSession;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ClaimStart;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.RaiseOutcome;
-import dev.incumbent.fence.jdbc.internal.drivers.SqlStates;
 import dev.incumbent.fencing.GrantId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

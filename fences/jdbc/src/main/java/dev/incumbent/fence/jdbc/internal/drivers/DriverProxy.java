@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.drivers;
 
+import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.fencing.internal.DsTransactions;
 import dev.incumbent.spi.internal.Causes;
@@ -22,14 +23,12 @@ import org.jspecify.annotations.Nullable;
 /** A proxy that forwards calls to a driver's object. */
 @SuppressWarnings("ReferenceEquality")
 public final class DriverProxy {
-  public static final String HIKARI = "com.zaxxer.hikari.";
-
   public static final Set<String> WRITES_ROW = Set.of("insertRow", "updateRow", "deleteRow");
   private static final Set<String> FETCHES = Set.of("next", "getMoreResults");
 
   private static final List<String> TRANSPARENT =
       List.of(
-          HIKARI,
+          ApplicationPool.HIKARI_PACKAGE,
           "io.agroal.",
           "org.apache.commons.dbcp2.",
           "org.apache.tomcat.",

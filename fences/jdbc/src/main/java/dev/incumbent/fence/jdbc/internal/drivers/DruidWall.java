@@ -7,9 +7,7 @@ import javax.sql.DataSource;
 public final class DruidWall {
   private DruidWall() {}
 
-  /**
-   * @throws IllegalArgumentException if the pool has such a filter
-   */
+  /** Throws an {@link IllegalArgumentException} if the pool has such a filter. */
   public static void requirePassable(DataSource source) {
     String remedy = findRemedy(source);
     if (!remedy.isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.incumbent.fence.jdbc.internal.drivers;
 
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;

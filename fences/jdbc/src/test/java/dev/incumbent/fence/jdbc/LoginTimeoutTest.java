@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.incumbent.fence.jdbc.internal.drivers.HikariPools;
+import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -12,7 +12,7 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class HikariPoolsTest {
+class LoginTimeoutTest {
   @Test
   @Tag("postgresql")
   void aPoolConnectsAgainAfterALoginThatIsNeverAnswered() throws Exception {
@@ -37,15 +37,15 @@ class HikariPoolsTest {
   void limitsOnlyPostgresLoginsThatHaveNoTimeout() {
     try (HikariDataSource pool = new HikariDataSource()) {
       pool.setJdbcUrl("jdbc:h2:mem:");
-      HikariPools.limitLogins(pool);
+      ApplicationPool.limitLogins(pool);
       assertThat(pool.getDataSourceProperties()).isEmpty();
 
       pool.setJdbcUrl("jdbc:postgresql:app");
-      HikariPools.limitLogins(pool);
+      ApplicationPool.limitLogins(pool);
       assertThat(pool.getDataSourceProperties()).containsEntry("loginTimeout", "30");
 
       pool.addDataSourceProperty("loginTimeout", "0");
-      HikariPools.limitLogins(pool);
+      ApplicationPool.limitLogins(pool);
       assertThat(pool.getDataSourceProperties()).containsEntry("loginTimeout", "0");
     }
   }

@@ -1,19 +1,23 @@
-package dev.incumbent.jobs.internal.table;
+package dev.incumbent.fence.jdbc.internal.connections;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
 import dev.incumbent.threads.internal.ThreadStarts;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** HikariCP starts threads to open and to close connections, which fails in a shortage. */
-final class JobConnectionTest {
+final class BorrowedConnectionTest {
   private static final String NO_THREAD = "unable to create native thread";
 
   @Test
@@ -25,7 +29,8 @@ final class JobConnectionTest {
               throw new OutOfMemoryError(NO_THREAD);
             });
 
-    assertThatThrownBy(() -> JobConnection.open(pool, true, 0))
+    assertThatThrownBy(
+            () -> BorrowedConnection.forStatements(pool, new DialectSource(Optional.empty()), 0))
         .isInstanceOf(SQLException.class)
         .hasMessageContaining(NO_THREAD);
   }
@@ -42,8 +47,8 @@ final class JobConnectionTest {
                 }
                 return method.invoke(real, args);
               });
-      JobConnection connection =
-          JobConnection.open(proxy(DataSource.class, (self, method, args) -> lent), false, 0);
+      DataSource pool = new SingleConnectionDataSource(lent, false);
+      var connection = BorrowedConnection.forTransaction(FencedDataSource.of(pool), 0);
       connection.commit();
 
       assertThat(ThreadStarts.tries(connection::close)).isTrue();
@@ -51,7 +56,7 @@ final class JobConnectionTest {
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    ClassLoader loader = JobConnectionTest.class.getClassLoader();
+    ClassLoader loader = BorrowedConnectionTest.class.getClassLoader();
     return type.cast(Proxy.newProxyInstance(loader, new Class<?>[] {type}, handler));
   }
 }
