@@ -102,7 +102,7 @@ public final class SimulateCommand implements Callable<Integer> {
   }
 
   private int printTraces() {
-    List<SimRun> runs = kinds().stream().map(it -> it.run(from, true)).toList();
+    List<SimRun> runs = kinds().stream().map(it -> SimSoak.runSeed(it, from, true)).toList();
     options.output().answer(() -> SoakText.traces(runs), () -> SoakText.tracesAsJson(runs));
     return runs.stream().allMatch(it -> it.violation().isEmpty()) ? ExitCode.DONE : ExitCode.NO;
   }
