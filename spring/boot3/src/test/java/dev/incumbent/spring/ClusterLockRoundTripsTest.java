@@ -32,7 +32,6 @@ class ClusterLockRoundTripsTest {
               for (int i = 0; i < CALLS; i++) {
                 a.bean(Orders.class).charge(key.getAndIncrement() % keys, jdbc);
               }
-              System.out.println("TRIPS " + keys + " " + CountingSockets.REQUESTS);
               return CountingSockets.REQUESTS.get() <= 6 * CALLS;
             });
       }
