@@ -6,6 +6,8 @@ import java.util.List;
 import kotlinx.coroutines.CompletableJob;
 import kotlinx.coroutines.Job;
 import kotlinx.coroutines.JobKt;
+import kotlinx.coroutines.flow.Flow;
+import kotlinx.coroutines.flow.FlowKt;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,6 +25,28 @@ class WorkTableKotlinJobTest extends WorkTable {
   @ValueSource(classes = {LaunchingShard.class, LaunchingJob.class})
   void aShardOrJobMethodMustBeVoid(Class<?> bean) {
     assertThatThrownBy(() -> start("a", List.of(bean))).hasStackTraceContaining(" void");
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Flowing.class, FlowingLock.class})
+  void aFlowIsRejectedWithoutReactor(Class<?> bean) {
+    assertThatThrownBy(() -> start("a", List.of(bean)))
+        .rootCause()
+        .hasMessageContainingAll(bean.getSimpleName(), "its Flow continues after that");
+  }
+
+  static class Flowing {
+    @LeaderOnly("work")
+    public Flow<String> relay() {
+      return FlowKt.emptyFlow();
+    }
+  }
+
+  static class FlowingLock {
+    @ClusterLock(name = "orders")
+    public Flow<String> pay() {
+      return FlowKt.emptyFlow();
+    }
   }
 
   static class Launching {

@@ -6,7 +6,6 @@ import dev.incumbent.spring.internal.leader.LeaderOnlyMethod;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +86,7 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
     for (Method method : MethodIntrospector.selectMethods(type, LeaderOnlyPostProcessor::isOurs)) {
       interceptor.find(method).ifPresent(methods::add);
       interceptor.find(method).ifPresent(it -> it.requireNoLossIfSkipped(type, method));
-      if (isKotlinJob(method.getReturnType())
+      if (BeanMethods.isSubtype(method.getReturnType(), "kotlinx.coroutines.Job")
           && (interceptor.find(method).isPresent()
               || AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class))) {
         throw new IllegalStateException(KOTLIN_JOB.formatted(BeanMethods.name(method)));
@@ -103,12 +102,6 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
       }
     }
     elections.register(methods);
-  }
-
-  /** By name, because the library does not have to be present. */
-  private static boolean isKotlinJob(Class<?> type) {
-    return type.getName().equals("kotlinx.coroutines.Job")
-        || Stream.of(type.getInterfaces()).anyMatch(LeaderOnlyPostProcessor::isKotlinJob);
   }
 
   private static boolean isOurs(Method method) {

@@ -100,7 +100,15 @@ public final class BeanMethods {
     return Future.class.isAssignableFrom(returned)
         || CompletionStage.class.isAssignableFrom(returned)
         || Flow.Publisher.class.isAssignableFrom(returned)
+        // Spring has an adapter for it only with kotlinx-coroutines-reactor.
+        || isSubtype(returned, "kotlinx.coroutines.flow.Flow")
         || ReactiveAdapterRegistry.getSharedInstance().getAdapter(returned) != null;
+  }
+
+  /** By the interface's name, because its library does not have to be present. */
+  public static boolean isSubtype(Class<?> type, String name) {
+    return type.getName().equals(name)
+        || Stream.of(type.getInterfaces()).anyMatch(it -> isSubtype(it, name));
   }
 
   public static boolean isSchedulingOn(ConfigurableListableBeanFactory beans) {
