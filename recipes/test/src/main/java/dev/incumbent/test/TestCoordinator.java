@@ -1,7 +1,8 @@
 package dev.incumbent.test;
 
 import dev.incumbent.Incumbent;
-import dev.incumbent.LeadOptions;
+import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
@@ -148,11 +149,17 @@ public final class TestCoordinator implements AutoCloseable {
     };
   }
 
-  /** Claims the fences as a successor would. */
+  /**
+   * Claims the fences as a successor would. Not with {@code lead}, which rejects a job's election.
+   */
   private void claim(String election, Fence[] fences) {
-    LeadOptions options = LeadOptions.defaults().candidate("stand-in").fencedBy(fences);
+    CampaignConfig.Builder campaign =
+        CampaignConfig.of(new ElectionName(election), new CandidateName("stand-in"))
+            .fencedBy(fences);
     try (Incumbent standIn = Incumbent.connect(uri(), ClientConfig.of("stand-in").withTtl(LEASE))) {
-      standIn.lead(election, options, leadership -> leadership.stopSignal().await());
+      standIn
+          .coordinator()
+          .campaign(campaign.build(), leadership -> leadership.stopSignal().await());
       var _ = awaitLeadership(election);
     }
   }
