@@ -160,6 +160,9 @@ public final class TableProtection {
    * <p>A repetition that changes nothing takes no lock. If you rename the fence's schema, the table
    * rejects even its leader until you repeat the statement. {@code incumbent doctor} reports that.
    *
+   * <p>To replace an outdated trigger function for all tables of the fence, repeat one table's
+   * statement or {@code incumbent fence protect} as the function's owner.
+   *
    * @throws IllegalStateException if no writer is permitted
    */
   public String sql() {

@@ -46,6 +46,16 @@
  * four, and each further one two. {@code getLargeObjectAPI()} adds a catalog query if the
  * connection was unwrapped in autocommit mode, as Jdbi's {@code PostgresPlugin} does for each
  * handle. On MySQL and MariaDB, an autocommit statement with warnings adds one.
+ *
+ * <p>In autocommit mode, a batch, a statement other than {@code SELECT}, {@code INSERT}, {@code
+ * UPDATE}, {@code DELETE} and {@code REPLACE}, or one that starts with a comment costs two in all
+ * on PostgreSQL, five on MariaDB, and six on MySQL and H2. A failed statement of {@code
+ * FencedDataSource} adds one, except on PostgreSQL. There, each commit through an untested pool or
+ * wrapper adds one. dynamic-datasource commits when the {@code DSTransactional} method ends, but
+ * MyBatis commits after each statement there, so each pays the round trips of a transaction.
+ *
+ * <p>The CPU that a query costs in the client can be several times as much without a pool, if the
+ * driver's result sets have interfaces beyond JDBC's, as pgjdbc's do.
  */
 @NullMarked
 package dev.incumbent.fence.jdbc;
