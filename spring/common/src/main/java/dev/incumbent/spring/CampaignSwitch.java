@@ -66,6 +66,10 @@ public final class CampaignSwitch {
    * Hands over this replica's elections and shards, and starts no further job. Running jobs finish
    * undisturbed, and other running methods get their stop signal. Idempotent.
    *
+   * <p>Jobs include those of the {@code Jobs} bean, and get no interrupt or time limit. An election
+   * is released when its methods and components have stopped. A shard's work that outlasts its
+   * group's {@code drain-timeout} is abandoned.
+   *
    * @return completes when that work has ended, on a thread that must not be blocked. Do not wait
    *     for it in a job or a {@link LeaderOnly} method
    */

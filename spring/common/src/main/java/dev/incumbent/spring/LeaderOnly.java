@@ -82,6 +82,13 @@ import java.lang.annotation.Target;
  * listeners. It is injected as a proxy, so use neither fields nor private methods through that
  * reference.
  *
+ * <p><b>Long runs.</b> If a run outlasts its schedule, Spring's usual rules apply. With virtual
+ * threads, runs can overlap within the leader.
+ *
+ * <p><b>A replica that does not schedule the method</b> stays out of the election. If it calls the
+ * method anyway, it joins with the lowest priority, runs the call if no other replica leads, and
+ * hands over when a scheduling replica appears.
+ *
  * @see Unfenced
  */
 @Documented
