@@ -46,6 +46,8 @@ import java.lang.annotation.Target;
  * <p><b>Startup.</b> A job waits until the {@code ContextRefreshedEvent} listeners have returned.
  * The wait counts towards {@link #skipAfter}, and ends with a warning after five minutes. Calling
  * {@code Jobs.runNow} ends it for that job, so startup code can await a run.
+ *
+ * <p>Jobs that you schedule in code, on the {@code Jobs} bean, do not wait for those listeners.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
