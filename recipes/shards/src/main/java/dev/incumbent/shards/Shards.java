@@ -141,6 +141,9 @@ public final class Shards implements AutoCloseable {
    * Runs {@code work} on the calling thread under the shard's leadership, so that its writes are
    * fenced. A hand-over waits until it has returned. Begin and commit transactions inside it.
    *
+   * <p>If you run your own loop through this method, report its failures with {@link #countFailure}
+   * and {@link #giveUp}.
+   *
    * @throws NotOwnerException if this member does not own the shard, or is opening or closing it;
    *     the work did not start
    * @throws RejectedException if the thread is in a transaction that was opened outside this
@@ -299,6 +302,9 @@ public final class Shards implements AutoCloseable {
    * Becomes a member after {@link Builder#build} or {@link #drain}. Shards arrive in the
    * background. It first compares the shard count with the live members', for at most 5 s. If the
    * coordinator does not answer, that check is made later and a conflict is logged.
+   *
+   * <p>On a store, a replacement that joins shortly before a dead member's leases end slows the
+   * repair: it waits another TTL, and then takes four shards a second. Fast failover avoids that.
    *
    * @throws RejectedException if a live member has another count than this one or {@link
    *     Builder#previousCount}
@@ -489,6 +495,8 @@ public final class Shards implements AutoCloseable {
      *
      * <p>The shards of a draining, failing or dead member do not wait. The delay also applies when
      * you add a replica, and after a member was cut off. 0 to 1 day. Default: none.
+     *
+     * <p>The current owners apply the delay, so a new value helps from the next deployment.
      */
     public Builder rebalanceDelay(Duration value) {
       requireRange("Rebalance delay in seconds", value.toSeconds(), 0, TimeUnit.DAYS.toSeconds(1));

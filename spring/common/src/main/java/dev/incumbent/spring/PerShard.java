@@ -30,6 +30,8 @@ import java.lang.annotation.Target;
  * <p>Guarantees: those of {@link dev.incumbent.shards.Shards#call}. NOT guaranteed: one run per
  * shard and tick. A shard that is moving can miss a tick or get it twice, so process whatever is
  * pending.
+ *
+ * <p>A shard that arrives between two ticks, as all do at startup, runs within about a second.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
