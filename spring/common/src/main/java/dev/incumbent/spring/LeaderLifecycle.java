@@ -39,6 +39,11 @@ import org.springframework.context.Lifecycle;
  *
  * <p>Threads: immutable. Each component is started and stopped on a thread of its own. Once the
  * replica campaigns, a non-daemon thread keeps the JVM alive until the context closes.
+ *
+ * <p><b>Kafka.</b> With {@code RetryableTopic}, the retry and dead-letter containers are bound
+ * along with the listener's. After a crash, the successor consumes once the old consumer's {@code
+ * session.timeout.ms} has passed. With {@code group.protocol=consumer}, set the group's {@code
+ * consumer.session.timeout.ms} on the broker instead.
  */
 public final class LeaderLifecycle {
   private static final Duration DEFAULT_STOP_TIMEOUT = Duration.ofSeconds(30);
