@@ -34,6 +34,9 @@ import java.util.stream.Stream;
  * <p>A transaction that a successor's claim has terminated gets {@code 57P01}. Above READ
  * COMMITTED, a claim can cause a serialization failure ({@code 40001}), whose retry gets {@value
  * #STALE_GRANT}.
+ *
+ * <p>A transaction presents one grant. After {@link JdbcFence#check} for two leaderships, that is
+ * the later one.
  */
 public final class TableProtection {
   /** The SQL state of a write without a grant. */
@@ -162,6 +165,9 @@ public final class TableProtection {
    *
    * <p>To replace an outdated trigger function for all tables of the fence, repeat one table's
    * statement or {@code incumbent fence protect} as the function's owner.
+   *
+   * <p>The trigger function runs with its creator's privileges, so writers need none on the fence.
+   * It remains after {@link #unprotectSql}.
    *
    * @throws IllegalStateException if no writer is permitted
    */
