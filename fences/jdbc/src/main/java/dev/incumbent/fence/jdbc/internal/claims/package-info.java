@@ -8,6 +8,9 @@
  * it. {@code ClaimSurvey} finds out which sessions a claim may terminate. {@code ClaimReceipts}
  * recognizes a claim that came with its grant, and {@code ClaimConfirmation} reads whether a claim
  * is still the latest.
+ *
+ * <p>{@code ClaimTurn} also decides how long a claim waits. A grant claims the fence through the
+ * coordinator's {@code JointClaims}.
  */
 @ApiStatus.Internal
 @NullMarked

@@ -7,6 +7,9 @@
  * LeaderConnections} aborts those of abandoned work, unless their {@code ConnectionLoan} is over.
  * {@code FailoverWatch} aborts a {@code WatchedConnection} whose server has been replaced,
  * according to {@code PrimaryProbe} and {@code ServerIdentities}.
+ *
+ * <p>{@code JtaEnlistment} detects that a transaction manager has committed. The coordinator's
+ * {@code DriverConnections} ends a connection.
  */
 @ApiStatus.Internal
 @NullMarked

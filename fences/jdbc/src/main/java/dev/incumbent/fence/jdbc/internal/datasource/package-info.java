@@ -9,6 +9,11 @@
  * In autocommit mode, a statement is an {@code AutocommitCall} or a {@code StreamedQuery}. {@code
  * TransactionTasks} checks the tasks that a leader has started, {@code DriverSession} finds work
  * that has bypassed the proxies, and {@code AuditedStatements} reports to audits.
+ *
+ * <p>{@code TransactionLock} knows whether a transaction still holds its lock, and {@code
+ * TransactionPrelude} which statements may precede the check. A task is checked by {@code
+ * TaskCheck} or {@code JtaTaskChecks}, against the work that {@code Lineage} or {@code
+ * ParallelStreams} finds.
  */
 @ApiStatus.Internal
 @NullMarked
