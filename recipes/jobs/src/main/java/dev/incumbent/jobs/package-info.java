@@ -16,6 +16,9 @@
  * schedule  which instants a job's stored state still owes
  * cron      how an expression is rewritten or rejected before it is parsed
  * </pre>
+ *
+ * <p>{@code SecondaryDelay} decides how long a secondary waits, and {@code ScheduleWriteBack}, with
+ * {@code JobDeployment}, whose schedule the table has.
  */
 @NullMarked
 package dev.incumbent.jobs;
