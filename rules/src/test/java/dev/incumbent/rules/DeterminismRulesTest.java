@@ -41,9 +41,9 @@ class DeterminismRulesTest {
   void theStartersDecisionsAreDeterministic() {
     List<String> decisions =
         List.of(
-            "dev.incumbent.spring.internal.leader.CandidateProtocol",
-            "dev.incumbent.spring.internal.leader.HandOverPolicy",
-            "dev.incumbent.spring.internal.leader.SuspensionPolicy");
+            "dev.incumbent.internal.leader.CandidateProtocol",
+            "dev.incumbent.internal.leader.HandOverPolicy",
+            "dev.incumbent.internal.leader.SuspensionPolicy");
 
     assertThat(decisions).allMatch(Classes.PROJECT::contain);
     DeterminismRules.areDeterministic(decisions).check(Classes.PROJECT);

@@ -79,7 +79,7 @@ record Layout(String base) {
 
   /** The API owns every package that no other module claims. */
   Module moduleOf(JavaClass type) {
-    if (type.getPackageName().equals(base)) {
+    if (type.getPackageName().equals(base) || isBelow(type, "internal.leader")) {
       return Module.RECIPES;
     }
     if (isBelow(type, "internal")) {

@@ -8,7 +8,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.internal.Misuses;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -57,7 +57,7 @@ class ClusterLockSettingsTest {
     logger.setFilter(it -> warnings.add(it.getMessage()));
     try {
       var beans = new DefaultListableBeanFactory();
-      beans.registerSingleton("misuses", new Misuses());
+      beans.registerSingleton("misuses", new Misuses(LeaderOnly.class.getPackageName()));
       var locks = new ClusterLockInterceptor(beans);
       Stream.of(Reports.class.getDeclaredMethods()).forEach(locks::register);
     } finally {

@@ -8,7 +8,7 @@ import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.WorkProblem.Kind;
-import dev.incumbent.spring.internal.leader.WorkWatch;
+import dev.incumbent.internal.leader.WorkWatch;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import java.time.Duration;

@@ -15,7 +15,7 @@ import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.micrometer.LeadershipAccessor;
 import dev.incumbent.spring.PropagationTest.Work;
 import dev.incumbent.spring.PropagationTest.Writer;
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import io.micrometer.context.ContextRegistry;
@@ -178,7 +178,7 @@ class MisuseTest {
 
   @Test
   void doesNotMaskTheCauseOfARepeatedReportAgain() {
-    Misuses misuses = new Misuses();
+    Misuses misuses = new Misuses(LeaderOnly.class.getPackageName());
     misuses.reportOncePer("relay", "job", "first");
     String cause = "password=secret ".repeat(10_000);
     var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);

@@ -7,7 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.spring.internal.datasource.Routers;
 import java.sql.SQLException;
 import java.time.Instant;

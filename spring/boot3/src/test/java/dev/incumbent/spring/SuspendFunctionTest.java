@@ -2,7 +2,8 @@ package dev.incumbent.spring;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod;
+import dev.incumbent.spring.internal.leader.LeaderOnlyDeclarations;
+import dev.incumbent.internal.leader.LeaderOnlyMethod;
 import kotlin.Metadata;
 import kotlin.Unit;
 import kotlin.coroutines.Continuation;
@@ -14,7 +15,7 @@ class SuspendFunctionTest {
   void isRejectedWithTheAdviceToUseRunBlocking() throws Exception {
     var method = Relay.class.getDeclaredMethod("relay", Continuation.class);
 
-    assertThatThrownBy(() -> LeaderOnlyMethod.of(method, new DefaultListableBeanFactory()))
+    assertThatThrownBy(() -> LeaderOnlyDeclarations.of(method, new DefaultListableBeanFactory()))
         .hasMessageContainingAll("@LeaderOnly on Relay.relay()", "Remove 'suspend'", "runBlocking");
   }
 

@@ -7,7 +7,7 @@ import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.WorkProblem;
-import dev.incumbent.spring.internal.leader.WorkWatch;
+import dev.incumbent.internal.leader.WorkWatch;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.election.Leadership;
-import dev.incumbent.spring.internal.leader.StoppableLeadership;
+import dev.incumbent.internal.leader.StoppableLeadership;
 import dev.incumbent.testing.Await;
 import java.time.Duration;
 import java.util.List;

@@ -11,7 +11,7 @@ import dev.incumbent.spring.internal.jobs.ClusterJobProxies;
 import dev.incumbent.spring.internal.jobs.ClusterJobRegistrar;
 import dev.incumbent.spring.internal.jobs.ClusterJobsEndpoint;
 import dev.incumbent.spring.internal.jobs.HiddenJobs;
-import dev.incumbent.spring.internal.jobs.TestJobSchema;
+import dev.incumbent.jobs.internal.TestJobSchema;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
 import java.util.Optional;
@@ -99,7 +99,7 @@ public class ClusterJobAutoConfiguration {
   @Bean
   @ConditionalOnBean(Incumbent.class)
   TestJobSchema incumbentTestJobSchema(List<Incumbent> incumbents) {
-    return new TestJobSchema();
+    return new TestJobSchema(System.getLogger(ClusterJob.class.getName()));
   }
 
   @Bean

@@ -7,7 +7,7 @@ import dev.incumbent.locks.Locks;
 import dev.incumbent.locks.NamedLock;
 import dev.incumbent.spring.internal.BeanMethods;
 import dev.incumbent.spring.internal.FenceBeans;
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.spring.internal.locks.KeyOperands;
 import java.lang.reflect.Method;
 import java.time.Duration;

@@ -1,8 +1,9 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.spring.internal.leader.LeaderOnlyDeclarations;
 import dev.incumbent.spring.internal.AdvisingPostProcessor;
 import dev.incumbent.spring.internal.BeanMethods;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod;
+import dev.incumbent.internal.leader.LeaderOnlyMethod;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +86,9 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
     List<LeaderOnlyMethod> methods = new ArrayList<>();
     for (Method method : MethodIntrospector.selectMethods(type, LeaderOnlyPostProcessor::isOurs)) {
       interceptor.find(method).ifPresent(methods::add);
-      interceptor.find(method).ifPresent(it -> it.requireNoLossIfSkipped(type, method));
+      interceptor
+          .find(method)
+          .ifPresent(it -> LeaderOnlyDeclarations.requireNoLossIfSkipped(it, type, method));
       if (BeanMethods.isSubtype(method.getReturnType(), "kotlinx.coroutines.Job")
           && (interceptor.find(method).isPresent()
               || AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class))) {

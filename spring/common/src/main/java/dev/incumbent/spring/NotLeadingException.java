@@ -8,14 +8,6 @@ package dev.incumbent.spring;
 public final class NotLeadingException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
-  NotLeadingException(String method, String election) {
-    super(
-        method
-            + " did not run: this replica is not the leader of election '"
-            + election
-            + "'. Call it on the leader, or make it void so that other replicas skip it.");
-  }
-
   NotLeadingException(String message) {
     super(message);
   }

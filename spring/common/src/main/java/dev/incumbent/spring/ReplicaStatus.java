@@ -10,7 +10,7 @@ import dev.incumbent.election.Read;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.spring.internal.IncumbentProperties;
-import dev.incumbent.spring.internal.leader.ElectionCandidate;
+import dev.incumbent.internal.leader.ElectionCandidate;
 import dev.incumbent.spring.internal.locks.LockCounts;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -97,7 +97,7 @@ public final class ReplicaStatus {
     for (String election : elections.names()) {
       Map<String, String> its = new LinkedHashMap<>();
       Optional<String> own = own(election);
-      its.put("role", own.isPresent() ? "leading" : otherRole(election, connected));
+      its.put("role", elections.candidate(election).role(connected));
       own.or(() -> Optional.ofNullable(leaders.get(election)))
           .ifPresent(it -> its.put("leader", it));
       roles.put(election, its);
@@ -122,16 +122,6 @@ public final class ReplicaStatus {
   private static Map<String, String> fields(WorkProblem it) {
     return new TreeMap<>(
         Map.of("problem", it.kind().label(), "name", it.name(), "cause", it.cause()));
-  }
-
-  private String otherRole(String election, boolean connected) {
-    if (!elections.candidate(election).campaigns()) {
-      return "not campaigning";
-    }
-    if (elections.candidate(election).isDenied()) {
-      return "denied";
-    }
-    return connected ? "standby" : "cut off";
   }
 
   /** This replica's candidate, if that leads. */

@@ -1,5 +1,6 @@
 package dev.incumbent.spring.internal;
 
+import dev.incumbent.internal.Misuses;
 import java.lang.reflect.Modifier;
 import java.util.Map;
 import java.util.Set;

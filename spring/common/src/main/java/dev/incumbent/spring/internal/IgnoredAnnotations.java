@@ -1,5 +1,6 @@
 package dev.incumbent.spring.internal;
 
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.spring.ClusterJob;
 import dev.incumbent.spring.ClusterLock;
 import dev.incumbent.spring.LeaderLifecycle;
@@ -41,7 +42,7 @@ public final class IgnoredAnnotations
           new Feature(ClusterJob.class, "clusterJobRegistrar", "is never scheduled"));
 
   /** Not the bean, which is missing without the auto-configuration. */
-  private final Misuses misuses = new Misuses();
+  private final Misuses misuses = new Misuses(LeaderOnly.class.getPackageName());
 
   @Override
   public void initialize(ConfigurableApplicationContext context) {

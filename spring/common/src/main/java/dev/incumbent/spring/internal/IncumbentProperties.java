@@ -1,5 +1,6 @@
 package dev.incumbent.spring.internal;
 
+import dev.incumbent.internal.leader.CandidateSettings;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
@@ -80,22 +81,17 @@ public record IncumbentProperties(
               + " for the application's own database, or a URI such as etcd://HOST:PORT/PREFIX");
     }
     Duration chosen = ttl == null ? defaultTtl(coordinator) : ttl;
-    check("incumbent.ttl", () -> LeaseTimings.ofTtl(chosen));
+    CandidateSettings.check("incumbent.ttl", () -> LeaseTimings.ofTtl(chosen));
     ttl = chosen;
     if (candidate != null) {
-      check("incumbent.candidate", () -> new CandidateName(candidate));
+      CandidateSettings.check("incumbent.candidate", () -> new CandidateName(candidate));
     }
     if (startupWait != null
         && (startupWait.isNegative() || startupWait.compareTo(Duration.ofHours(2)) > 0)) {
       throw new IllegalArgumentException(
           "incumbent.startup-wait is " + startupWait + ": expected 0s to 2h");
     }
-    if (maxFailures < 0) {
-      throw new IllegalArgumentException(
-          "incumbent.max-failures is "
-              + maxFailures
-              + ": expected 1 or more, or 0 for no hand-over");
-    }
+    var _ = CandidateSettings.requireMaxFailures(maxFailures);
   }
 
   /** Uses the defaults for all other properties. */
@@ -127,15 +123,6 @@ public record IncumbentProperties(
   /** The default outlasts the lease of a predecessor that has crashed. */
   public Duration effectiveStartupWait() {
     return startupWait == null ? ttl.plusSeconds(10) : startupWait;
-  }
-
-  /** Drops the cause, because Spring Boot shows only the innermost message of a failed startup. */
-  public static void check(String property, Runnable making) {
-    try {
-      making.run();
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(property + ": " + e.getMessage());
-    }
   }
 
   private static Duration defaultTtl(@Nullable String coordinator) {

@@ -1,12 +1,13 @@
 package dev.incumbent.spring.internal.components;
 
+import dev.incumbent.internal.leader.LeaderFramework.LeaderComponent;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.spring.LeaderElections;
 import dev.incumbent.spring.LeaderLifecycle;
-import dev.incumbent.spring.internal.leader.StoppableLeadership;
+import dev.incumbent.internal.leader.StoppableLeadership;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -26,7 +27,7 @@ import org.springframework.context.SmartLifecycle;
  * <p>Threads: thread-safe. Only its own thread starts or stops the component, so a component that
  * blocks delays nothing else.
  */
-public final class BoundComponent {
+public final class BoundComponent implements LeaderComponent {
   private static final Logger LOG = System.getLogger(LeaderLifecycle.class.getName());
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
@@ -82,11 +83,7 @@ public final class BoundComponent {
     return control.component;
   }
 
-  /**
-   * Runs the component until the stop signal.
-   *
-   * @return completes when it has stopped; exceptionally if it failed before the stop signal
-   */
+  @Override
   public CompletableFuture<Void> lead(
       StoppableLeadership leadership, ScheduledExecutorService timer) {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -199,11 +196,12 @@ public final class BoundComponent {
     LOG.log(Level.ERROR, text);
   }
 
-  /** Completes when the component has stopped, or its stop timeout has passed. */
+  @Override
   public CompletableFuture<Void> settled() {
     return settled;
   }
 
+  @Override
   public Optional<WorkProblem> findProblem(long nowNanos) {
     if (nowNanos - startingSinceNanos.orElse(nowNanos) > SLOW_START.toNanos()) {
       String text = name + " has been starting for over a minute. Check what start() waits for.";

@@ -11,7 +11,7 @@ import dev.incumbent.spi.CoordinatorSource;
 import dev.incumbent.spring.LeaderOnly;
 import dev.incumbent.spring.internal.IncumbentProperties;
 import dev.incumbent.spring.internal.IncumbentProperties.CrashDetection;
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -6,7 +6,7 @@ import dev.incumbent.fence.jdbc.internal.PoolHandle;
 import dev.incumbent.spi.Counters;
 import dev.incumbent.spring.internal.IncumbentProperties;
 import dev.incumbent.spring.internal.Libraries;
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.internal.Misuses;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;

@@ -5,7 +5,7 @@ import dev.incumbent.LeadOptions;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.spring.internal.FenceBeans;
 import dev.incumbent.spring.internal.IncumbentProperties.CrashDetection;
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.internal.Misuses;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.incumbent.spring.internal.datasource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.spring.LeaderOnly;
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.internal.Misuses;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -1,6 +1,6 @@
 package dev.incumbent.spring.internal.datasource;
 
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.internal.Misuses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import dev.incumbent.spring.internal.BeanMethods;
 import dev.incumbent.spring.internal.FenceBeans;
 import dev.incumbent.spring.internal.IncumbentProperties;
 import dev.incumbent.spring.internal.Libraries;
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.spring.internal.datasource.ApplicationDatabase;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.annotation.Annotation;

@@ -6,7 +6,7 @@ import dev.incumbent.spring.ClusterJob;
 import dev.incumbent.spring.LeaderElections;
 import dev.incumbent.spring.internal.BeanMethods;
 import dev.incumbent.spring.internal.CampaignParticipant;
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.spring.internal.datasource.ApplicationDatabase;
 import dev.incumbent.spring.internal.datasource.DatabaseSetup;
 import dev.incumbent.spring.internal.leader.CandidateProperties;
@@ -148,7 +148,7 @@ public final class ClusterJobRegistrar implements SmartLifecycle, CampaignPartic
       warnIfSchedulingIsOff();
       boolean awaitsLease =
           beans.getBean(LeaderElections.class).hasUnfenced()
-              || beans.getBean(CandidateProperties.class).isAfterLease();
+              || beans.getBean(CandidateProperties.class).settings().isAfterLease();
       DataSource source =
           database.properties().isUnfencedTest() && database.findFence().isEmpty()
               ? target.dataSource().unfenced()

@@ -1,5 +1,8 @@
 package dev.incumbent.spring.internal.leader;
 
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.EndReason;
+import dev.incumbent.internal.leader.LeaderFramework.LeaderEvents;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.internal.RecentSuccesses;
@@ -25,7 +28,7 @@ import org.springframework.core.ResolvableType;
  *
  * <p>Threads: thread-safe.
  */
-public final class LeadershipEvents {
+public final class LeadershipEvents implements LeaderEvents {
   private static final Pattern FRAMEWORK =
       Pattern.compile("(java|jdk|sun|org\\.springframework)\\..*");
 
@@ -38,7 +41,17 @@ public final class LeadershipEvents {
     this.publisher = publisher;
   }
 
-  void publish(String election, Object event) {
+  @Override
+  public void started(String election, Leadership leadership) {
+    publish(election, new LeadershipStarted(leadership));
+  }
+
+  @Override
+  public void ended(String election, Leadership leadership, EndReason reason) {
+    publish(election, new LeadershipEnded(leadership, reason));
+  }
+
+  private void publish(String election, Object event) {
     String type = event.getClass().getSimpleName();
     var publication = new Publication(election, type, Thread.currentThread(), System.nanoTime());
     running.add(publication);
@@ -64,7 +77,8 @@ public final class LeadershipEvents {
     return new GenericApplicationListenerAdapter(listener).supportsEventType(event);
   }
 
-  List<WorkProblem> problems(long nowNanos) {
+  @Override
+  public List<WorkProblem> problems(long nowNanos) {
     return running.stream()
         .filter(it -> RecentSuccesses.canBeSlow(Duration.ofNanos(nowNanos - it.startNanos())))
         .map(it -> new WorkProblem(Kind.SLOW, it.election(), describe(it)))

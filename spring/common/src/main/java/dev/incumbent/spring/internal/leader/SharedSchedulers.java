@@ -1,8 +1,10 @@
 package dev.incumbent.spring.internal.leader;
 
+import dev.incumbent.spring.internal.leader.SpringScheduler.QualifiedTask;
+import dev.incumbent.internal.leader.LeaderOnlyMethod;
 import dev.incumbent.spring.LeaderOnly;
-import dev.incumbent.spring.internal.Misuses;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.Schedule;
+import dev.incumbent.internal.Misuses;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -25,16 +27,6 @@ import org.springframework.util.MultiValueMap;
 public final class SharedSchedulers extends TaskSchedulerRouter {
   private static final String WARNING =
       "The scheduled methods of %s share one thread, and one replica can lead them all. One long call then stops the others on every replica. %s";
-
-  private record QualifiedTask(String qualifier) implements SchedulingAwareRunnable {
-    @Override
-    public void run() {}
-
-    @Override
-    public String getQualifier() {
-      return qualifier;
-    }
-  }
 
   private SharedSchedulers() {}
 
@@ -60,7 +52,7 @@ public final class SharedSchedulers extends TaskSchedulerRouter {
 
   private TaskScheduler resolve(TaskScheduler configured, LeaderOnlyMethod method) {
     return configured instanceof TaskSchedulerRouter
-        ? determineTargetScheduler(new QualifiedTask(method.scheduler()))
+        ? determineTargetScheduler(new QualifiedTask(method.scheduler(), () -> {}))
         : configured;
   }
 

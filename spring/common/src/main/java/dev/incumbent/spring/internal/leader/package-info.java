@@ -1,28 +1,13 @@
 /**
- * Decides when this replica campaigns in an election, when it hands over, and which skipped calls
- * it repeats once it leads.
+ * Adapts Spring to the engine in {@code dev.incumbent.internal.leader}, which Quarkus shares. The
+ * rules of campaigning, catching up and handing over are there. This package decides what Spring's
+ * declarations mean, and may use its scheduler and events, but no data source.
  *
- * <p>Start with {@code ElectionCandidate}, which hosts the state machine {@code CandidateProtocol}.
- * Its {@code ElectionCampaign} holds each {@code StoppableLeadership}. The parent's {@code
- * LeaderElections} creates the candidates, and its {@code LeaderOnlyInterceptor} asks them about
- * each call.
- *
- * <ul>
- *   <li><b>Declarations:</b> {@code LeaderOnlyMethod} reads a method's annotations, and {@code
- *       CandidateProperties} the replica's priority. {@code ElectionOwners} and {@code
- *       SharedSchedulers} check them at startup.
- *   <li><b>Calls while the leader is unknown or changes:</b> {@code PendingAnswer} and {@code
- *       RenewalDetector} hold a call back. {@code SkippedCalls} repeats it later, and {@code
- *       TickRecords} makes up for {@code CronTicks} that ran nowhere.
- *   <li><b>Failing and hanging work:</b> {@code WorkWatch} reports it from each method's {@code
- *       MethodCalls}. {@code HandOverPolicy} decides when another replica should try, and {@code
- *       SuspensionPolicy} when a blocked replica leaves.
- *   <li><b>Changes of leader:</b> {@code LeadershipEvents} publishes them, and {@code
- *       LeadershipLog} logs them.
- * </ul>
- *
- * <p>It uses the coordinator, Spring's scheduler and the {@code components} that it starts, but no
- * data source. The protocol and the two policies have no clock or thread.
+ * <p>Start with {@code LeaderOnlyDeclarations}, which reads a method's annotations. The parent's
+ * {@code LeaderElections} owns the engine, and its {@code LeaderOnlyInterceptor} passes each call
+ * on. {@code CandidateProperties} binds the replica's priority. {@code SpringScheduler} runs
+ * catch-up calls, and {@code SharedSchedulers} warns if elections share a thread. {@code
+ * LeadershipEvents} publishes changes of leader, and {@code LeadershipLog} logs them.
  */
 @ApiStatus.Internal
 @NullMarked

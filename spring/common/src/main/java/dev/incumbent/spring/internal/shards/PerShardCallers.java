@@ -4,7 +4,7 @@ import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.PerShard;
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.spring.internal.jobs.ClusterJobMethod;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package dev.incumbent.spring.internal.shards;
 
+import dev.incumbent.spring.internal.leader.LeaderOnlyDeclarations;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.LeaderElections;
 import dev.incumbent.spring.LeaderOnly;
@@ -7,7 +8,7 @@ import dev.incumbent.spring.PerShard;
 import dev.incumbent.spring.internal.AdvisingPostProcessor;
 import dev.incumbent.spring.internal.BeanMethods;
 import dev.incumbent.spring.internal.IncumbentProperties;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod;
+import dev.incumbent.internal.leader.LeaderOnlyMethod;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
@@ -107,7 +108,7 @@ public final class PerShardPostProcessor extends AdvisingPostProcessor implement
   private PerShardMethod bind(Method method) {
     PerShardMethod created =
         new PerShardMethod(
-            LeaderOnlyMethod.of(method, groupName(method), beans),
+            LeaderOnlyDeclarations.of(method, groupName(method), beans),
             group(method),
             beans.getBean(IncumbentProperties.class).maxFailures(),
             beans.getBean(LeaderElections.class));

@@ -3,7 +3,7 @@ package dev.incumbent.spring.internal.tasks;
 import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.election.internal.Submission;
 import dev.incumbent.spring.LeaderOnly;
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.internal.Misuses;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;

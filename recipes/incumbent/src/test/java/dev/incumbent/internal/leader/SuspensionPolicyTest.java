@@ -1,8 +1,8 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.spring.internal.leader.SuspensionPolicy.MethodProgress;
+import dev.incumbent.internal.leader.SuspensionPolicy.MethodProgress;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

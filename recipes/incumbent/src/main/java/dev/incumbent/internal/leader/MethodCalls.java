@@ -1,12 +1,10 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.internal.RecentSuccesses;
 import dev.incumbent.internal.ServiceErrors;
-import dev.incumbent.spring.LeaderOnly;
-import dev.incumbent.spring.PerShard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The running calls and the latest error of one {@link LeaderOnly} or {@link PerShard} method.
+ * The running calls and the latest error of one {@code @LeaderOnly} or {@code @PerShard} method.
  *
  * <p>Threads: thread-safe.
  */

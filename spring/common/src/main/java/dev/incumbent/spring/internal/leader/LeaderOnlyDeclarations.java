@@ -1,5 +1,17 @@
 package dev.incumbent.spring.internal.leader;
 
+import org.springframework.util.StringValueResolver;
+import org.springframework.util.StringUtils;
+import org.springframework.scheduling.support.CronExpression;
+import java.util.ArrayList;
+import java.time.ZonedDateTime;
+import java.time.ZoneId;
+import java.time.Instant;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Timing;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.internal.leader.LeaderOnlyMethod;
+import dev.incumbent.internal.leader.CronTicks;
 import dev.incumbent.spring.LeaderLifecycle;
 import dev.incumbent.spring.LeaderOnly;
 import dev.incumbent.spring.PerShard;
@@ -26,29 +38,10 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 
-/**
- * What the declaration of a {@link LeaderOnly} method says.
- *
- * @param isSkipped whether a call on a standby does nothing, because no caller needs its result
- * @param isJob whether its failures are the replica's own, and not caused by a caller's arguments
- * @param listener the name of the annotation that delivers messages to it
- * @param fences the names of its fence beans, sorted
- */
-public record LeaderOnlyMethod(
-    String name,
-    String election,
-    Schedule schedule,
-    boolean isSkipped,
-    boolean isJob,
-    CatchUp catchUp,
-    Timing timing,
-    Optional<String> listener,
-    List<String> fences) {
-
+/** Translates Spring's annotations into a {@link LeaderOnlyMethod}, or rejects them. */
+public final class LeaderOnlyDeclarations {
   private static final String DROPS_MESSAGES =
       "%s has @%s and @LeaderOnly: a standby receives its share of the messages and drops them. Remove @LeaderOnly, and bind the container to the election with a LeaderLifecycle bean. If every replica receives every message, set broadcast = true on @LeaderOnly instead.";
-  private static final String NOT_EVALUATED =
-      "The election of %s is named '%s', but #{...} is not evaluated. Use a property placeholder, ${...}. That renames the election, so stop all replicas before you deploy it.";
   private static final String NEVER_STARTS =
       "@LeaderOnly on %s does not follow the leader: Spring calls it once, so a standby never starts, and a former leader never stops. Remove the annotation, and bind the bean to the election with a LeaderLifecycle bean.";
 
@@ -78,87 +71,31 @@ public record LeaderOnlyMethod(
           ApplicationStartedEvent.class,
           ContextRefreshedEvent.class);
 
-  /** Whether Spring's scheduler calls a method in this replica. */
-  public enum Schedule {
-    /** It has no {@code @Scheduled}. */
-    NONE,
-    /** It has, but scheduling is not enabled or its cron expression is {@code -}. */
-    OFF,
-    ON
-  }
-
-  /** Whether a replica repeats a skipped call when it becomes the leader. */
-  public enum CatchUp {
-    /** No, except for a cron tick that {@link TickRecords} shows to have run nowhere. */
-    NEVER,
-    /** Yes: its schedule counts from this replica's start. */
-    SCHEDULED,
-    /** Yes, for an hour: it is called once, when this replica starts. */
-    STARTUP
-  }
-
-  /**
-   * How it uses its scheduler.
-   *
-   * @param scheduler the scheduler's qualifier, or empty for the default one
-   * @param isOnce whether it is scheduled with only an initial delay
-   * @param crons its cron schedules; none if one of them fires more than once a minute
-   */
-  public record Timing(
-      String scheduler,
-      boolean hasFixedDelay,
-      boolean isOnce,
-      boolean isAsync,
-      List<CronTicks.Trigger> crons) {
-    static final Timing NONE = new Timing("", false, false, false, List.of());
-
-    static Timing of(Method method, List<Scheduled> active, ConfigurableListableBeanFactory beans) {
-      return active.isEmpty()
-          ? NONE
-          : new Timing(
-              active.get(0).scheduler(),
-              active.stream().anyMatch(Timing::hasFixedDelay),
-              active.stream().noneMatch(Timing::repeats),
-              BeanMethods.isAsync(method),
-              CronTicks.triggersOf(active, new EmbeddedValueResolver(beans)));
-    }
-
-    private static boolean hasFixedDelay(Scheduled it) {
-      return it.fixedDelay() >= 0 || !it.fixedDelayString().isEmpty();
-    }
-
-    private static boolean repeats(Scheduled it) {
-      return hasFixedDelay(it)
-          || it.fixedRate() >= 0
-          || !(it.fixedRateString() + it.cron()).isEmpty();
+  private record CronTrigger(CronExpression cron, ZoneId zone) implements CronTicks.Trigger {
+    @Override
+    public Optional<Instant> next(Instant after) {
+      return Optional.ofNullable(cron.next(after.atZone(zone))).map(ZonedDateTime::toInstant);
     }
   }
 
-  String scheduler() {
-    return timing.scheduler();
-  }
-
-  /** Whether Spring calls it only once in this replica. */
-  public boolean isCalledOnce() {
-    return catchUp == CatchUp.STARTUP || timing.isOnce();
-  }
+  private LeaderOnlyDeclarations() {}
 
   /**
    * Rejects a method whose skipped call loses work, because the leader gets no call of its own.
    *
    * @param type the class of the bean, which may have inherited {@code method}
    */
-  public void requireNoLossIfSkipped(Class<?> type, Method method) {
-    if (schedule != Schedule.NONE || catchUp != CatchUp.NEVER) {
+  public static void requireNoLossIfSkipped(LeaderOnlyMethod declared, Class<?> type, Method method) {
+    if (declared.schedule() != Schedule.NONE || declared.catchUp() != CatchUp.NEVER) {
       return;
     }
     if (Lifecycle.class.isAssignableFrom(type)
         && method.getName().equals("start")
         && method.getParameterCount() == 0) {
-      throw new IllegalStateException(NEVER_STARTS.formatted(name));
+      throw new IllegalStateException(NEVER_STARTS.formatted(declared.name()));
     }
-    if (listener.isPresent() && !isBroadcast(method)) {
-      throw new IllegalStateException(DROPS_MESSAGES.formatted(name, listener.get()));
+    if (declared.listener().isPresent() && !isBroadcast(method)) {
+      throw new IllegalStateException(DROPS_MESSAGES.formatted(declared.name(), declared.listener().get()));
     }
   }
 
@@ -171,10 +108,7 @@ public record LeaderOnlyMethod(
   private static String election(
       String declared, String user, ConfigurableListableBeanFactory beans) {
     String election = Objects.requireNonNullElse(beans.resolveEmbeddedValue(declared), declared);
-    if (election.contains("#{")) {
-      throw new IllegalStateException(NOT_EVALUATED.formatted(user, election));
-    }
-    return election;
+    return LeaderOnlyMethod.requireEvaluated(election, user);
   }
 
   public static boolean isBroadcast(Method method) {
@@ -222,7 +156,7 @@ public record LeaderOnlyMethod(
         method.getReturnType() == void.class || schedule != Schedule.NONE,
         method.getParameterCount() == 0,
         catchUp(method, active, beans),
-        Timing.of(method, active, beans),
+        timing(method, active, beans),
         listener(method),
         fences);
   }
@@ -241,6 +175,43 @@ public record LeaderOnlyMethod(
         Timing.NONE,
         Optional.empty(),
         FenceBeans.names(fences.toArray(String[]::new), beans));
+  }
+
+  private static Timing timing(Method method, List<Scheduled> active, ConfigurableListableBeanFactory beans) {
+    return active.isEmpty()
+        ? Timing.NONE
+        : new Timing(
+            active.get(0).scheduler(),
+            active.stream().anyMatch(LeaderOnlyDeclarations::hasFixedDelay),
+            active.stream().noneMatch(LeaderOnlyDeclarations::repeats),
+            BeanMethods.isAsync(method),
+            triggers(active, new EmbeddedValueResolver(beans)));
+  }
+
+  private static boolean hasFixedDelay(Scheduled it) {
+    return it.fixedDelay() >= 0 || !it.fixedDelayString().isEmpty();
+  }
+
+  private static boolean repeats(Scheduled it) {
+    return hasFixedDelay(it) || it.fixedRate() >= 0 || !(it.fixedRateString() + it.cron()).isEmpty();
+  }
+
+  /** Leaves an invalid expression to Spring, which rejects it. */
+  private static List<CronTicks.Trigger> triggers(List<Scheduled> schedules, StringValueResolver values) {
+    List<CronTrigger> all = new ArrayList<>();
+    for (Scheduled schedule : schedules) {
+      String cron = values.resolveStringValue(schedule.cron());
+      String zone = values.resolveStringValue(schedule.zone());
+      if (cron != null && CronExpression.isValidExpression(cron)) {
+        all.add(
+            new CronTrigger(
+                CronExpression.parse(cron),
+                zone == null || zone.isBlank()
+                    ? ZoneId.systemDefault()
+                    : StringUtils.parseTimeZoneString(zone).toZoneId()));
+      }
+    }
+    return CronTicks.recorded(all);
   }
 
   /** The schedules that Spring follows in this replica. */

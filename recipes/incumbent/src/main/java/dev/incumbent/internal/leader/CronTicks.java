@@ -1,4 +1,4 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -9,13 +9,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.support.CronExpression;
-import org.springframework.util.StringUtils;
-import org.springframework.util.StringValueResolver;
 
 /**
- * The instants of one method's cron ticks since this replica started. Spring's scheduler does not
+ * The instants of one method's cron ticks since this replica started. A framework's scheduler need not
  * pass them, so a call stands for the latest one.
  *
  * <p>Threads: thread-safe.
@@ -24,12 +20,11 @@ public final class CronTicks {
   /** The scheduler waits by the monotonic clock, and so can fire before the wall clock's tick. */
   private static final Duration EARLY = Duration.ofSeconds(2);
 
-  record Trigger(CronExpression cron, ZoneId zone) {
-    Optional<Instant> next(Instant after) {
-      return Optional.ofNullable(cron.next(after.atZone(zone))).map(ZonedDateTime::toInstant);
-    }
+  /** One cron expression in its time zone, as the framework reads it. */
+  public interface Trigger {
+    Optional<Instant> next(Instant after);
 
-    boolean firesTwiceInAMinute() {
+    private boolean firesTwiceInAMinute() {
       Optional<Instant> first = next(Instant.now().truncatedTo(ChronoUnit.MINUTES).minusNanos(1));
       return first.flatMap(it -> next(it).filter(it.plusSeconds(60)::isAfter)).isPresent();
     }
@@ -44,21 +39,8 @@ public final class CronTicks {
     next = after(Instant.now());
   }
 
-  /** Leaves an invalid expression to Spring, which rejects it. */
-  static List<Trigger> triggersOf(List<Scheduled> schedules, StringValueResolver values) {
-    List<Trigger> all = new ArrayList<>();
-    for (Scheduled schedule : schedules) {
-      String cron = values.resolveStringValue(schedule.cron());
-      String zone = values.resolveStringValue(schedule.zone());
-      if (cron != null && CronExpression.isValidExpression(cron)) {
-        all.add(
-            new Trigger(
-                CronExpression.parse(cron),
-                zone == null || zone.isBlank()
-                    ? ZoneId.systemDefault()
-                    : StringUtils.parseTimeZoneString(zone).toZoneId()));
-      }
-    }
+  /** Returns those whose ticks are recorded: none if one of them fires more than once a minute. */
+  public static List<Trigger> recorded(List<? extends Trigger> all) {
     return all.stream().anyMatch(Trigger::firesTwiceInAMinute) ? List.of() : List.copyOf(all);
   }
 

@@ -1,4 +1,4 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
@@ -23,11 +23,9 @@ import dev.incumbent.error.PermissionDeniedException;
 import dev.incumbent.internal.PreferenceWait;
 import dev.incumbent.internal.SelfStopping;
 import dev.incumbent.internal.ServiceErrors;
-import dev.incumbent.spring.LeaderOnly;
-import dev.incumbent.spring.LeadershipEnded;
-import dev.incumbent.spring.LeadershipStarted;
-import dev.incumbent.spring.internal.Misuses;
-import dev.incumbent.spring.internal.components.BoundComponent;
+import dev.incumbent.internal.Misuses;
+import dev.incumbent.internal.leader.LeaderFramework.LeaderComponent;
+import dev.incumbent.internal.leader.LeaderFramework.LeaderEvents;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -45,16 +43,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One candidacy of this replica, from a start of the application context to its stop. It holds each
- * leadership without a thread; {@link LeaderOnly} methods run under it in the meantime.
+ * One candidacy of this replica, from a start of the application to its stop. It holds each
+ * leadership without a thread; {@code @LeaderOnly} methods run under it in the meantime.
  *
  * <p>A <em>guest</em> campaigns only because a scheduled method was called directly in a replica
  * that does not schedule it. It has the lowest priority, and hands over to any other candidate.
  *
  * <p>Threads: thread-safe; no user code runs under its lock.
  */
-public final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
-  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
+final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   private static final int GUEST_PRIORITY = -CampaignConfig.MAX_PRIORITY;
   private static final long POLL_MILLIS = 100;
   private static final long SLOW_POLL_MILLIS = 1_000;
@@ -68,7 +65,7 @@ public final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   private static final ThreadLocal<Boolean> IN_LISTENER = new ThreadLocal<>();
 
   /** What a campaign needs from the application. */
-  public record Environment(
+  record Environment(
       Incumbent incumbent,
       LeadOptions options,
       ElectionOwners owners,
@@ -76,12 +73,13 @@ public final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
       ScheduledExecutorService timer) {}
 
   private final Environment environment;
+  private final Logger log;
   private final String election;
-  private final LeadershipEvents events;
+  private final LeaderEvents events;
   private final PendingAnswer answer;
   private final boolean isGuest;
   private final Runnable onLeading;
-  private final List<BoundComponent> components;
+  private final List<LeaderComponent> components;
   private final RenewalDetector renewals = new RenewalDetector();
   private final AtomicBoolean seeksSuccessor = new AtomicBoolean();
   private final CompletableFuture<Candidacy> candidacy = new CompletableFuture<>();
@@ -90,7 +88,7 @@ public final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   /** From the grant until its methods have returned. */
   private volatile Optional<StoppableLeadership> held = Optional.empty();
 
-  /** The same, once the listeners of {@link LeadershipStarted} have returned. */
+  /** The same, once the listeners of its start have returned. */
   private volatile Optional<Leadership> announced = Optional.empty();
 
   private volatile Optional<CandidateName> name = Optional.empty();
@@ -106,14 +104,15 @@ public final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   ElectionCampaign(
       Environment environment,
       String election,
-      LeadershipEvents events,
+      LeaderEvents events,
       PendingAnswer answer,
       boolean isGuest,
       Runnable onLeading,
-      List<BoundComponent> components) {
+      List<LeaderComponent> components) {
     this.components = components;
     this.onLeading = onLeading;
     this.environment = environment;
+    log = environment.misuses().log();
     this.election = election;
     this.events = events;
     this.answer = answer;
@@ -125,8 +124,8 @@ public final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
     return ServiceErrors.metadata(error, environment.owners().application());
   }
 
-  /** Whether this thread runs a listener of {@link LeadershipStarted}, which holds up an answer. */
-  public static boolean isInListener() {
+  /** Whether this thread runs a listener of a leadership's start, which holds up an answer. */
+  static boolean isInListener() {
     return IN_LISTENER.get() != null;
   }
 
@@ -156,7 +155,7 @@ public final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
     String wait =
         PreferenceWait.describe(
             priority, preference, "incumbent.prefer-after", "incumbent.prefer-interval");
-    LOG.log(Level.INFO, "In election ''{0}'', this replica {1}.", election, wait);
+    log.log(Level.INFO, "In election ''{0}'', this replica {1}.", election, wait);
   }
 
   private void finished() {
@@ -165,7 +164,7 @@ public final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
       answer.answer();
       String cause =
           "This replica has left election '%s', and its @LeaderOnly methods will not run here again. Remove onlyIfVacant() and finishAfterLoss() from the LeadOptions bean.";
-      environment.misuses().warnOnce(LeaderOnly.class, cause.formatted(election));
+      environment.misuses().warnOnce(log, cause.formatted(election));
     }
   }
 
@@ -219,7 +218,7 @@ public final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
           CurrentLeadership.call(
               leadership,
               () -> {
-                events.publish(election, new LeadershipStarted(leadership));
+                events.started(election, leadership);
                 return Optional.of(leadership);
               });
     } finally {
@@ -241,7 +240,7 @@ public final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   public void ended(Leadership granted, EndReason reason) {
     announced = Optional.empty();
     try {
-      held.ifPresent(it -> events.publish(election, new LeadershipEnded(it, reason)));
+      held.ifPresent(it -> events.ended(election, it, reason));
     } finally {
       synchronized (this) {
         held = Optional.empty();
@@ -283,7 +282,6 @@ public final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
 
   /** On its own thread, because it waits for the coordinator. */
   private void close() {
-
     var _ =
         candidacy
             .thenAcceptAsync(Candidacy::close, work -> Daemon.start("incumbent-close", work))

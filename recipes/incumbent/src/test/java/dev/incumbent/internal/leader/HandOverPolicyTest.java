@@ -1,12 +1,12 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.fencing.FencingToken;
-import dev.incumbent.spring.internal.leader.HandOverPolicy.DueHandOver;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.CatchUp;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.Schedule;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.Timing;
+import dev.incumbent.internal.leader.HandOverPolicy.DueHandOver;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Timing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

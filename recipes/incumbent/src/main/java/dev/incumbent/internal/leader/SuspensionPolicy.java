@@ -1,4 +1,4 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import java.util.List;
 import java.util.Optional;

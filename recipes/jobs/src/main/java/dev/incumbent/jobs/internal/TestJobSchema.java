@@ -1,10 +1,9 @@
-package dev.incumbent.spring.internal.jobs;
+package dev.incumbent.jobs.internal;
 
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobListener;
-import dev.incumbent.spring.ClusterJob;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -15,19 +14,22 @@ import java.sql.Statement;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.DisposableBean;
 
 /**
  * A temporary schema for the job tables of one test context. Spring keeps several contexts open on
- * one database, and with a shared table they would run each other's jobs.
+ * one database, and with a shared table they would run each other's jobs. In any framework, a fence also accepts only the first coordinator that claimed it.
  */
-public final class TestJobSchema implements DisposableBean {
-  private static final Logger LOG = System.getLogger(ClusterJob.class.getName());
+public final class TestJobSchema implements AutoCloseable {
   private static final long DROP_MILLIS = 5_000;
 
   private final String name = "incumbent_test_" + UUID.randomUUID().toString().replace("-", "");
   private volatile @Nullable DataSource database;
   private volatile boolean exists;
+  private final Logger log;
+
+  public TestJobSchema(Logger log) {
+    this.log = log;
+  }
 
   /**
    * Returns a fence for the jobs' own statements. The application keeps using {@code pool}. Without
@@ -65,12 +67,17 @@ public final class TestJobSchema implements DisposableBean {
 
   /** Waits briefly, because a test's database is often stopped before its context is closed. */
   @Override
-  public void destroy() throws InterruptedException {
+  public void close() {
     DataSource pool = database;
     if (pool != null && exists) {
       Thread thread = Daemon.thread("incumbent-test-schema", () -> drop(pool));
+      exists = false;
       thread.start();
-      thread.join(DROP_MILLIS);
+      try {
+        thread.join(DROP_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 
@@ -82,7 +89,7 @@ public final class TestJobSchema implements DisposableBean {
       boolean isMysql = dialect == SqlDialect.MYSQL || dialect == SqlDialect.MARIADB;
       statement.execute("DROP SCHEMA " + (isMysql ? name : '"' + name + "\" CASCADE"));
     } catch (SQLException e) {
-      LOG.log(Level.INFO, "The schema " + name + " was not dropped: " + e.getMessage());
+      log.log(Level.INFO, "The schema " + name + " was not dropped: " + e.getMessage());
     }
   }
 }

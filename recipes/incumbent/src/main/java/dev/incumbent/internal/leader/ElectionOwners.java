@@ -1,4 +1,4 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
@@ -40,7 +40,7 @@ public record ElectionOwners(String application, List<String> predecessors) {
     return ServiceErrors.application(metadata).equals(Optional.of(published));
   }
 
-  public void requireNoOther(Elections elections, List<String> names) {
+  void requireNoOther(Elections elections, List<String> names) {
     try {
       for (String name : application.isEmpty() ? List.<String>of() : names) {
         requireNoOther(elections, new ElectionName(name));

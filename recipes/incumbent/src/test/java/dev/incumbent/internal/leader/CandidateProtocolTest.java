@@ -1,10 +1,10 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.spring.internal.leader.CandidateProtocol.Action;
-import dev.incumbent.spring.internal.leader.CandidateProtocol.Event;
-import dev.incumbent.spring.internal.leader.CandidateProtocol.State;
+import dev.incumbent.internal.leader.CandidateProtocol.Action;
+import dev.incumbent.internal.leader.CandidateProtocol.Event;
+import dev.incumbent.internal.leader.CandidateProtocol.State;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -1,9 +1,9 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.Incumbent;
 import dev.incumbent.election.StopSignal;
-import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -11,12 +11,10 @@ import org.junit.jupiter.api.Test;
 class StoppableLeadershipTest {
   @Test
   void passesOnTheEndOfWorkThatReturnsByItself() throws Exception {
-    try (TestCoordinator coordinator = TestCoordinator.start()) {
+    try (Incumbent incumbent = Incumbent.connect("jdbc:h2:mem:stoppable;DB_CLOSE_DELAY=-1")) {
       CompletableFuture<StopSignal> signal = new CompletableFuture<>();
 
-      coordinator
-          .connect()
-          .lead("mail", it -> signal.complete(new StoppableLeadership(it).stopSignal()));
+      incumbent.lead("mail", it -> signal.complete(new StoppableLeadership(it).stopSignal()));
 
       assertThat(Await.answer(signal.thenCompose(StopSignal::asStage)))
           .isEqualTo(StopSignal.Cause.LOST);

@@ -1,4 +1,4 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import java.util.List;
 
@@ -37,7 +37,7 @@ import java.util.List;
  */
 final class CandidateProtocol {
   enum State {
-    /** The application context has yet to start. */
+    /** The application has yet to start. */
     NEW,
     /** In service, without a campaign. */
     IDLE,
@@ -47,12 +47,12 @@ final class CandidateProtocol {
     CAMPAIGNING,
     /** It cannot serve the election; see {@link SuspensionPolicy}. */
     SUSPENDED,
-    /** The replica is switched off, or its context has stopped. */
+    /** The replica is switched off, or its application has stopped. */
     STOPPED
   }
 
   enum Event {
-    /** The context has started, the replica was switched on, or a lazy bean was created. */
+    /** The application has started, the replica was switched on, or a lazy bean was created. */
     START,
     /** A method was called while there was no campaign. */
     CALL,

@@ -1,15 +1,13 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.election.internal.CoordinatorWiring;
-import dev.incumbent.spring.LeaderOnly;
-import dev.incumbent.spring.PerShard;
-import dev.incumbent.spring.internal.Misuses;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.CatchUp;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.Schedule;
-import dev.incumbent.spring.internal.leader.SuspensionPolicy.MethodProgress;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
+import dev.incumbent.internal.leader.SuspensionPolicy.MethodProgress;
+import dev.incumbent.internal.Misuses;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -28,11 +26,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.scheduling.SchedulingAwareRunnable;
-import org.springframework.scheduling.TaskScheduler;
 
 /**
- * Reports {@link LeaderOnly} and {@link PerShard} methods that fail or hang, and applies the {@link
+ * Reports {@code @LeaderOnly} and {@code @PerShard} methods that fail or hang, and applies the {@link
  * SuspensionPolicy} to each election and shard group (L-6). Once the replica is switched off, it
  * reports those that no other serves. It counts its own checks, one a second, so that a paused
  * process does not look blocked.
@@ -40,7 +36,6 @@ import org.springframework.scheduling.TaskScheduler;
  * <p>Threads: thread-safe.
  */
 public final class WorkWatch {
-  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
   private static final Duration HEARTBEAT = Duration.ofSeconds(2);
   private static final int REPORT_CHECKS = 60;
 
@@ -52,7 +47,7 @@ public final class WorkWatch {
   private static final String UNSERVED =
       "This replica is out of service, and no other has taken over '%s'. Switch one on.";
   private static final String STARVED =
-      "The scheduler of %s has had no free thread for %s s. Look for a task that hangs, or raise spring.task.scheduling.pool.size.";
+      "The scheduler of %s has had no free thread for %s s. Look for a task that hangs, or raise %s.";
   private static final String SUSPENDED =
       "An abandoned call of %s blocks the scheduled methods of '%s'. This replica leaves them to the others until it returns.";
 
@@ -75,18 +70,20 @@ public final class WorkWatch {
     }
   }
 
-  private final Supplier<Optional<TaskScheduler>> scheduler;
-  private final BooleanSupplier isSwitchedOff;
+  private final LeaderFramework framework;
+  private final Logger log;
   private final Map<Duty, DutyState> duties = new ConcurrentHashMap<>();
-  private final Map<String, SchedulerHeartbeat> heartbeats = new ConcurrentHashMap<>();
+
+  /** The checks since each scheduler last had a free thread, by its qualifier. */
+  private final Map<String, AtomicInteger> heartbeats = new ConcurrentHashMap<>();
+
   private final Misuses misuses;
   private final List<Runnable> onStop = new ArrayList<>();
   private @Nullable Coordinator coordinator;
 
-  public WorkWatch(
-      Supplier<Optional<TaskScheduler>> scheduler, BooleanSupplier isSwitchedOff, Misuses misuses) {
-    this.isSwitchedOff = isSwitchedOff;
-    this.scheduler = scheduler;
+  WorkWatch(LeaderFramework framework, Misuses misuses) {
+    this.framework = framework;
+    log = misuses.log();
     this.misuses = misuses;
   }
 
@@ -106,7 +103,7 @@ public final class WorkWatch {
     return duties.isEmpty() && misuses.problems().isEmpty();
   }
 
-  public synchronized void start(Coordinator coordinator, ScheduledExecutorService timer) {
+  synchronized void start(Coordinator coordinator, ScheduledExecutorService timer) {
     if (onStop.isEmpty()) {
       this.coordinator = coordinator;
       onStop.add(
@@ -136,7 +133,7 @@ public final class WorkWatch {
     if (onStop.isEmpty()) {
       return;
     }
-    heartbeats.values().forEach(it -> it.missed().incrementAndGet());
+    heartbeats.values().forEach(AtomicInteger::incrementAndGet);
     Optional<MethodCalls> abandoned =
         duties.values().stream().flatMap(DutyState::all).filter(MethodCalls::isAbandoned).findAny();
     for (DutyState state : duties.values()) {
@@ -148,39 +145,27 @@ public final class WorkWatch {
         state.scheduled().forEach(it -> startHeartbeat(it.method().scheduler()));
       } catch (RuntimeException e) {
         // The scheduler or the client is shutting down.
-        LOG.log(Level.DEBUG, "Cannot check '" + state.name + "'", e);
+        log.log(Level.DEBUG, "Cannot check '" + state.name + "'", e);
       }
     }
   }
 
-  /** With a fixed delay, because those tasks share one thread even with virtual threads. */
   private void startHeartbeat(String qualifier) {
-    Optional<TaskScheduler> found = scheduler.get();
-    if (found.isPresent() && !heartbeats.containsKey(qualifier)) {
-      SchedulerHeartbeat heartbeat = new SchedulerHeartbeat(qualifier, new AtomicInteger());
-      // A mocked scheduler returns null.
-      cancelOnStop(
-          Objects.requireNonNull(found.get().scheduleWithFixedDelay(heartbeat, HEARTBEAT)));
-      heartbeats.put(qualifier, heartbeat);
+    if (!heartbeats.containsKey(qualifier)) {
+      AtomicInteger missed = new AtomicInteger();
+      framework
+          .findScheduler()
+          .flatMap(it -> it.repeat(qualifier, () -> missed.set(0), HEARTBEAT))
+          .ifPresent(task -> {
+            cancelOnStop(task);
+            heartbeats.put(qualifier, missed);
+          });
     }
   }
 
   private int missedChecks(MethodCalls calls) {
-    SchedulerHeartbeat heartbeat = heartbeats.get(calls.method().scheduler());
-    return heartbeat == null ? 0 : heartbeat.missed().get();
-  }
-
-  private record SchedulerHeartbeat(String qualifier, AtomicInteger missed)
-      implements SchedulingAwareRunnable {
-    @Override
-    public void run() {
-      missed.set(0);
-    }
-
-    @Override
-    public String getQualifier() {
-      return qualifier;
-    }
+    AtomicInteger missed = heartbeats.get(calls.method().scheduler());
+    return missed == null ? 0 : missed.get();
   }
 
   private final class DutyState {
@@ -223,7 +208,7 @@ public final class WorkWatch {
 
     /** A read that fails changes nothing: the client reports the outage. */
     void checkVacancy(Coordinator coordinator) {
-      if (!isSwitchedOff.getAsBoolean()) {
+      if (!framework.wasSwitchedOff()) {
         vacantReads.set(0);
       } else if (checks % VACANCY_CHECKS == 0) {
         var _ = duty.isVacant(coordinator).thenAccept(this::countVacancy);
@@ -232,7 +217,7 @@ public final class WorkWatch {
 
     private void countVacancy(boolean isVacant) {
       if (vacantReads.updateAndGet(it -> isVacant ? it + 1 : 0) == VACANT_READS) {
-        LOG.log(Level.WARNING, UNSERVED.formatted(name));
+        log.log(Level.WARNING, UNSERVED.formatted(name));
       }
     }
 
@@ -245,7 +230,7 @@ public final class WorkWatch {
       if (wasSuspended) {
         duty.setSuspended(suspension.blocker().isPresent());
       } else if (suspension.blocker().isPresent()) {
-        LOG.log(Level.WARNING, SUSPENDED.formatted(suspension.blocker().get(), name));
+        log.log(Level.WARNING, SUSPENDED.formatted(suspension.blocker().get(), name));
         duty.setSuspended(true);
       }
     }
@@ -270,7 +255,7 @@ public final class WorkWatch {
           .filter(it -> it.method().catchUp() == CatchUp.SCHEDULED && !it.isWorking())
           .filter(it -> missedChecks(it) >= REPORT_CHECKS && duty.isHeld())
           .findAny()
-          .map(it -> STARVED.formatted(it.method().name(), missedChecks(it)));
+          .map(it -> STARVED.formatted(it.method().name(), missedChecks(it), framework.poolSizeProperty()));
     }
   }
 }

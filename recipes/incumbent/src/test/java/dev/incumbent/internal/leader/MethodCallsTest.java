@@ -1,12 +1,12 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.CatchUp;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.Schedule;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.Timing;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Timing;
 import dev.incumbent.testing.Await;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

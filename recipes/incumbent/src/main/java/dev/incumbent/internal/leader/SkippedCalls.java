@@ -1,8 +1,9 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
+import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.election.CurrentLeadership;
-import dev.incumbent.spring.LeaderOnly;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.internal.leader.LeaderFramework.MethodScheduler;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -17,9 +18,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
-import org.springframework.scheduling.SchedulingAwareRunnable;
-import org.springframework.scheduling.TaskScheduler;
 
 /**
  * The calls of one election that this replica repeats when it becomes the leader. In a rolling
@@ -31,7 +29,6 @@ import org.springframework.scheduling.TaskScheduler;
  * <p>Threads: thread-safe.
  */
 public final class SkippedCalls {
-  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
 
   /** Longer than a deployment. The next one must not repeat the startup of the old version. */
   private static final long STARTUP_NANOS = Duration.ofHours(1).toNanos();
@@ -39,11 +36,13 @@ public final class SkippedCalls {
   /** In the order of their first calls. */
   private final List<LatestCall> calls = new CopyOnWriteArrayList<>();
 
-  private final Supplier<Optional<TaskScheduler>> scheduler;
+  private final Supplier<Optional<MethodScheduler>> scheduler;
   private final LongSupplier nanos;
   private final long startNanos;
+  private final Logger log;
 
-  public SkippedCalls(Supplier<Optional<TaskScheduler>> scheduler, LongSupplier nanos) {
+  SkippedCalls(Supplier<Optional<MethodScheduler>> scheduler, LongSupplier nanos, Logger log) {
+    this.log = log;
     this.nanos = nanos;
     this.startNanos = nanos.getAsLong();
     this.scheduler = scheduler;
@@ -58,23 +57,23 @@ public final class SkippedCalls {
   }
 
   /** Keeps a call that its stop signal has ended, however long ago this replica started. */
-  public synchronized void keepStopped(Object bean, LeaderOnlyMethod method, Runnable again) {
+  synchronized void keepStopped(Object bean, LeaderOnlyMethod method, Runnable again) {
     keep(bean, method, again);
     find(bean, method).orElseThrow().isStopped = true;
   }
 
   /** A call has come to its own end. */
-  public void finished(Object bean, LeaderOnlyMethod method) {
+  void finished(Object bean, LeaderOnlyMethod method) {
     find(bean, method).filter(it -> !it.isKept()).ifPresent(it -> it.isStopped = false);
   }
 
   /** Whether a stopped call has yet to come to its own end. */
-  public boolean hasStopped() {
+  boolean hasStopped() {
     return calls.stream().anyMatch(it -> it.isStopped);
   }
 
   /** Forgets the kept call, because a newer one replaces it. */
-  public void forget(Object bean, LeaderOnlyMethod method) {
+  void forget(Object bean, LeaderOnlyMethod method) {
     find(bean, method).ifPresent(it -> it.skipped.set(Optional.empty()));
     finished(bean, method);
   }
@@ -90,7 +89,7 @@ public final class SkippedCalls {
 
   /** Starts the kept calls: jobs on their scheduler, and the others in order on a new thread. */
   public void catchUp() {
-    Optional<TaskScheduler> jobs = scheduler.get();
+    Optional<MethodScheduler> jobs = scheduler.get();
     boolean isStartup = nanos.getAsLong() - startNanos < STARTUP_NANOS;
     List<LatestCall> scheduled = new ArrayList<>();
     List<LatestCall> others = new ArrayList<>();
@@ -114,20 +113,18 @@ public final class SkippedCalls {
     try {
       for (LatestCall call : scheduled) {
         // The thread that notices the election may be doing other work.
-        CurrentLeadership.runDetached(() -> {
-          var _ = jobs.orElseThrow().schedule(call, Instant.now());
-        });
+        CurrentLeadership.runDetached(() -> jobs.orElseThrow().execute(call.method.scheduler(), call));
       }
     } catch (RejectedExecutionException e) {
-      LOG.log(Level.DEBUG, "The scheduler is shutting down", e);
+      log.log(Level.DEBUG, "The scheduler is shutting down", e);
     }
   }
 
   private static void startInOrder(List<LatestCall> due) {
-    new SimpleAsyncTaskExecutor("incumbent-catch-up-").execute(() -> due.forEach(LatestCall::run));
+    Daemon.keepingAlive("incumbent-catch-up", () -> due.forEach(LatestCall::run)).start();
   }
 
-  private static final class LatestCall implements SchedulingAwareRunnable {
+  private final class LatestCall implements Runnable {
     private final Object bean;
     private final LeaderOnlyMethod method;
     private final AtomicReference<Optional<Runnable>> skipped =
@@ -169,17 +166,12 @@ public final class SkippedCalls {
     }
 
     private void repeat(Runnable again) {
-      LOG.log(Level.INFO, "Catching up on the skipped call of {0}", method.name());
+      log.log(Level.INFO, "Catching up on the skipped call of {0}", method.name());
       try {
         again.run();
       } catch (RuntimeException e) {
-        LOG.log(Level.ERROR, "The catch-up call of " + method.name() + " failed", e);
+        log.log(Level.ERROR, "The catch-up call of " + method.name() + " failed", e);
       }
-    }
-
-    @Override
-    public String getQualifier() {
-      return method.scheduler();
     }
   }
 }

@@ -1,4 +1,4 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

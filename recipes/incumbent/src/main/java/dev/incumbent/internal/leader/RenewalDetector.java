@@ -1,4 +1,4 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections.Listed;

@@ -1,4 +1,4 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
@@ -10,17 +10,16 @@ import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.error.RejectedException;
-import dev.incumbent.spring.LeaderOnly;
-import dev.incumbent.spring.internal.IncumbentProperties;
-import dev.incumbent.spring.internal.Misuses;
-import dev.incumbent.spring.internal.components.BoundComponent;
-import dev.incumbent.spring.internal.leader.CandidateProtocol.Action;
-import dev.incumbent.spring.internal.leader.CandidateProtocol.Event;
-import dev.incumbent.spring.internal.leader.CandidateProtocol.State;
-import dev.incumbent.spring.internal.leader.ElectionCampaign.Environment;
-import dev.incumbent.spring.internal.leader.HandOverPolicy.DueHandOver;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.CatchUp;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.Schedule;
+import dev.incumbent.internal.leader.CandidateProtocol.Action;
+import dev.incumbent.internal.leader.CandidateProtocol.Event;
+import dev.incumbent.internal.leader.CandidateProtocol.State;
+import dev.incumbent.internal.leader.ElectionCampaign.Environment;
+import dev.incumbent.internal.leader.HandOverPolicy.DueHandOver;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
+import dev.incumbent.internal.Misuses;
+import dev.incumbent.internal.leader.LeaderFramework.LeaderComponent;
+import dev.incumbent.internal.leader.LeaderFramework.LeaderEvents;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.InstantSource;
@@ -49,7 +48,6 @@ import java.util.stream.Stream;
  * leader's calls never take it. The policy has its own, under which nothing else runs.
  */
 public final class ElectionCandidate implements WorkWatch.Duty {
-  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
 
   /** Shorter than the time for which the client's health reports a denial. */
   private static final long DENIED_RETRY_SECONDS = 30;
@@ -63,23 +61,24 @@ public final class ElectionCandidate implements WorkWatch.Duty {
   private static final String SLOW_DRAIN =
       "%s is still running over a minute after its stop signal, and the election's other work runs nowhere until it returns. Make it check the stop signal, or give it its own election.";
   private static final String TOO_EARLY =
-      "%s did not run, because it was called before the application had started. Call it from an ApplicationRunner or a listener of ApplicationReadyEvent.";
+      "%s did not run, because it was called before the application had started. Call it from %s.";
   private static final String POSTPONING =
       "{0} keeps failing. The hand-over of election ''{1}'' waits up to 5 min for {2}.";
   private static final String HANDING_OVER =
       "{0} failed at least {1} times in a row (incumbent.max-failures). Handing election ''{2}'' over to {3}.";
 
   private final String election;
-  private final IncumbentProperties properties;
-  private final BooleanSupplier mayCampaign;
+  private final LeaderFramework framework;
+  private final Misuses misuses;
+  private final Logger log;
   private final PendingAnswer answer;
   private final CandidateProtocol protocol;
   private final HandOverPolicy handOvers;
   private final SkippedCalls skippedCalls;
   private final TickRecords ticks;
-  private final LeadershipEvents events;
+  private final LeaderEvents events;
   private final Map<LeaderOnlyMethod, MethodCalls> methods = new ConcurrentHashMap<>();
-  private final List<BoundComponent> components = new CopyOnWriteArrayList<>();
+  private final List<LeaderComponent> components = new CopyOnWriteArrayList<>();
 
   /** Methods whose skipped call was logged since this replica last knew of a leader. */
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
@@ -98,34 +97,30 @@ public final class ElectionCandidate implements WorkWatch.Duty {
 
   private volatile long lastSkipNanos = System.nanoTime();
 
-  public ElectionCandidate(
-      String election,
-      IncumbentProperties properties,
-      SkippedCalls skippedCalls,
-      InstantSource clock,
-      LeadershipEvents events,
-      BooleanSupplier mayCampaign) {
-    this.mayCampaign = mayCampaign;
-    this.skippedCalls = skippedCalls;
-    ticks = new TickRecords(skippedCalls, clock, this::findRecords, this::catchUp);
-    this.events = events;
+  ElectionCandidate(
+      String election, LeaderFramework framework, Misuses misuses, SkippedCalls skippedCalls) {
     this.election = election;
-    this.properties = properties;
-    answer = new PendingAnswer(properties.effectiveStartupWait());
-    protocol = new CandidateProtocol(mayCampaign.getAsBoolean());
-    handOvers = new HandOverPolicy(properties.maxFailures());
+    this.framework = framework;
+    this.misuses = misuses;
+    this.skippedCalls = skippedCalls;
+    log = misuses.log();
+    ticks = new TickRecords(skippedCalls, framework::now, this::findRecords, this::catchUp, log);
+    events = framework.newEvents();
+    answer = new PendingAnswer(framework.startupWait());
+    protocol = new CandidateProtocol(framework.mayCampaign());
+    handOvers = new HandOverPolicy(framework.maxFailures());
   }
 
-  public void add(MethodCalls calls) {
+  void add(MethodCalls calls) {
     methods.put(calls.method(), calls);
     ticks.add(calls.method());
   }
 
-  public void add(BoundComponent component) {
+  public void add(LeaderComponent component) {
     components.add(component);
   }
 
-  public List<BoundComponent> components() {
+  public List<LeaderComponent> components() {
     return components;
   }
 
@@ -152,11 +147,11 @@ public final class ElectionCandidate implements WorkWatch.Duty {
     return methods.values().stream().filter(MethodCalls::isWorking).map(MethodCalls::method);
   }
 
-  public SkippedCalls skippedCalls() {
+  SkippedCalls skippedCalls() {
     return skippedCalls;
   }
 
-  public TickRecords ticks() {
+  TickRecords ticks() {
     return ticks;
   }
 
@@ -170,13 +165,13 @@ public final class ElectionCandidate implements WorkWatch.Duty {
   }
 
   /** For a call that was just kept: this replica may have been elected since that call looked. */
-  public void catchUpUnless(Optional<Leadership> known) {
+  void catchUpUnless(Optional<Leadership> known) {
     if (findLeadership().filter(it -> !known.equals(Optional.of(it))).isPresent()) {
       catchUp();
     }
   }
 
-  public boolean isStartupThread() {
+  boolean isStartupThread() {
     return Thread.currentThread().equals(startupThread);
   }
 
@@ -186,22 +181,22 @@ public final class ElectionCandidate implements WorkWatch.Duty {
 
   /** Whether this replica is a candidate now. */
   public boolean campaigns() {
-    return campaign.isPresent() && mayCampaign.getAsBoolean() && !isSuspended();
+    return campaign.isPresent() && framework.mayCampaign() && !isSuspended();
   }
 
   /** Whether it is a candidate, or may become one when the replica is switched on. */
-  public boolean keepsSkippedCalls() {
+  boolean keepsSkippedCalls() {
     return isOutOfService() || protocol.state() == State.REJOINING || campaign.isPresent();
   }
 
   private boolean isOutOfService() {
     State state = protocol.state();
-    return state == State.STOPPED || state == State.SUSPENDED || !mayCampaign.getAsBoolean();
+    return state == State.STOPPED || state == State.SUSPENDED || !framework.mayCampaign();
   }
 
   /** Whether this replica is to campaign for the election, and not only as a guest. */
-  public boolean isRegular() {
-    return mayCampaign.getAsBoolean() && !isGuest();
+  boolean isRegular() {
+    return framework.mayCampaign() && !isGuest();
   }
 
   /** Whether the election has scheduled methods, but this replica has no work for it. */
@@ -217,7 +212,7 @@ public final class ElectionCandidate implements WorkWatch.Duty {
         .toList();
   }
 
-  public synchronized void start(Environment shared) {
+  synchronized void start(Environment shared) {
     if (protocol.awaitsStart()) {
       environment = Optional.of(shared);
     }
@@ -245,7 +240,7 @@ public final class ElectionCandidate implements WorkWatch.Duty {
 
   /** Reads the switch under the lock, so that a start cannot overtake the stop that follows it. */
   private synchronized void handle(Event event, String whyLeave) {
-    for (Action action : protocol.on(event, mayCampaign.getAsBoolean(), isGuest())) {
+    for (Action action : protocol.on(event, framework.mayCampaign(), isGuest())) {
       switch (action) {
         case OPEN -> open();
         case JOIN -> join(newCampaign(environment.orElseThrow()));
@@ -273,7 +268,7 @@ public final class ElectionCandidate implements WorkWatch.Duty {
     campaign = Optional.empty();
     String unscheduled = String.join(", ", names(Schedule.OFF));
     if (!unscheduled.isEmpty()) {
-      LOG.log(Level.INFO, isGuest() ? NOT_CAMPAIGNING : NOT_SCHEDULED, election, unscheduled);
+      log.log(Level.INFO, isGuest() ? NOT_CAMPAIGNING : NOT_SCHEDULED, election, unscheduled);
     }
   }
 
@@ -300,7 +295,7 @@ public final class ElectionCandidate implements WorkWatch.Duty {
     try {
       join(next);
     } catch (RejectedException e) {
-      LOG.log(Level.DEBUG, "Cannot rejoin election '" + election + "' yet", e);
+      log.log(Level.DEBUG, "Cannot rejoin election '" + election + "' yet", e);
       handleLater(next, Event.LEFT, 1);
     }
   }
@@ -308,6 +303,17 @@ public final class ElectionCandidate implements WorkWatch.Duty {
   /** Whether this replica's credential lacks the permission to lead the election. */
   public boolean isDenied() {
     return campaign.filter(it -> it.denial().isDone()).isPresent();
+  }
+
+  /** This replica's role, as the health checks show it. */
+  public String role(boolean isConnected) {
+    if (isHeld()) {
+      return "leading";
+    }
+    if (!campaigns()) {
+      return "not campaigning";
+    }
+    return isDenied() ? "denied" : isConnected ? "standby" : "cut off";
   }
 
   public boolean isSuspended() {
@@ -339,8 +345,8 @@ public final class ElectionCandidate implements WorkWatch.Duty {
   }
 
   /** The same for a call, which waits if the election's answer is still to come. */
-  public Optional<Leadership> awaitLeadership(LeaderOnlyMethod method) {
-    if (!mayCampaign.getAsBoolean()) {
+  Optional<Leadership> awaitLeadership(LeaderOnlyMethod method) {
+    if (!framework.mayCampaign()) {
       return Optional.empty();
     }
     if (isSuspended() && method.schedule() == Schedule.ON && left.isDone()) {
@@ -357,14 +363,14 @@ public final class ElectionCandidate implements WorkWatch.Duty {
     return findLeadership();
   }
 
-  public void succeeded(LeaderOnlyMethod method) {
+  void succeeded(LeaderOnlyMethod method) {
     synchronized (handOvers) {
       handOvers.succeeded(method.name());
     }
     reported.remove(method.name());
   }
 
-  public void failed(LeaderOnlyMethod method, Leadership leadership) {
+  void failed(LeaderOnlyMethod method, Leadership leadership) {
     long nowNanos = System.nanoTime();
     boolean counts = method.isJob() && leadership.stopSignal().cause().isEmpty();
     if (counts && decide(it -> it.failed(method.name(), nowNanos))) {
@@ -397,10 +403,10 @@ public final class ElectionCandidate implements WorkWatch.Duty {
     Optional<LeaderOnlyMethod> other = working().filter(it -> !it.equals(due.method())).findAny();
     if (other.isPresent() && decide(it -> it.mayWait(job, nowNanos))) {
       if (decide(it -> it.postpone(due))) {
-        LOG.log(Level.INFO, POSTPONING, job, election, other.get().name());
+        log.log(Level.INFO, POSTPONING, job, election, other.get().name());
       }
     } else if (decide(it -> it.handOver(job, System.nanoTime()))) {
-      LOG.log(Level.WARNING, HANDING_OVER, job, properties.maxFailures(), election, successor);
+      log.log(Level.WARNING, HANDING_OVER, job, framework.maxFailures(), election, successor);
       leading.deferPreference(decide(it -> it.backoff(job)));
       leading.handOver(successor);
     }
@@ -413,23 +419,19 @@ public final class ElectionCandidate implements WorkWatch.Duty {
   }
 
   /** A skipped call is routine on a standby, and a warning if it may have run nowhere. */
-  public void skipped(
-      LeaderOnlyMethod method,
-      boolean isListener,
-      Misuses misuses,
-      Function<String, RuntimeException> notLeading) {
+  void skipped(LeaderOnlyMethod method, boolean isListener) {
     lastSkipNanos = System.nanoTime();
     boolean isExpected = isOutOfService() || ElectionCampaign.isInListener();
     if (!isExpected && environment.isEmpty()) {
-      reportEarlyCall(method, isListener, misuses, notLeading);
+      reportEarlyCall(method, isListener);
       return;
     }
     Optional<String> problem = campaign.filter(it -> !isExpected).flatMap(this::findProblem);
     if (problem.isEmpty()) {
       reported.remove(method.name());
-      LOG.log(Level.DEBUG, "Skipped {0}, because this replica is not the leader", method.name());
+      log.log(Level.DEBUG, "Skipped {0}, because this replica is not the leader", method.name());
     } else if (reported.add(method.name())) {
-      LOG.log(Level.WARNING, "{0} did not run, because {1}", method.name(), problem.get());
+      log.log(Level.WARNING, "{0} did not run, because {1}", method.name(), problem.get());
     }
   }
 
@@ -437,18 +439,14 @@ public final class ElectionCandidate implements WorkWatch.Duty {
    * Every replica loses the startup thread's call. Another thread has only met a slow start, and a
    * listener of many events may not need the early ones.
    */
-  private void reportEarlyCall(
-      LeaderOnlyMethod method,
-      boolean isListener,
-      Misuses misuses,
-      Function<String, RuntimeException> notLeading) {
-    String message = TOO_EARLY.formatted(method.name());
+  private void reportEarlyCall(LeaderOnlyMethod method, boolean isListener) {
+    String message = TOO_EARLY.formatted(method.name(), framework.startupHooks());
     if (!isStartupThread() || method.catchUp() != CatchUp.NEVER) {
-      misuses.warnOnce(LeaderOnly.class, message);
+      misuses.warnOnce(log, message);
     } else if (isListener || method.schedule() != Schedule.NONE) {
       misuses.report(election, message);
     } else {
-      throw notLeading.apply(message);
+      throw framework.notLeading(message);
     }
   }
 

@@ -1,10 +1,10 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.CatchUp;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.Schedule;
-import dev.incumbent.spring.internal.leader.LeaderOnlyMethod.Timing;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Timing;
 import dev.incumbent.testing.Await;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +20,7 @@ class SkippedCallsTest {
   private static final LeaderOnlyMethod RUNNER = method("runner", CatchUp.STARTUP);
 
   private final AtomicLong nanos = new AtomicLong();
-  private final SkippedCalls calls = new SkippedCalls(Optional::empty, nanos::get);
+  private final SkippedCalls calls = new SkippedCalls(Optional::empty, nanos::get, System.getLogger("test"));
   private final Queue<String> runs = new ConcurrentLinkedQueue<>();
   private final Object bean = new Object();
 

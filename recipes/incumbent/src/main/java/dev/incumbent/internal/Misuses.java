@@ -1,5 +1,6 @@
-package dev.incumbent.spring.internal;
+package dev.incumbent.internal;
 
+import java.lang.System.Logger;
 import dev.incumbent.election.WorkProblem;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -30,6 +31,19 @@ public final class Misuses {
   private final Set<Object> reported = ConcurrentHashMap.newKeySet();
   private final Set<Object> warnings = ConcurrentHashMap.newKeySet();
   private volatile Runnable onNewProblem = () -> {};
+  private final String loggerPrefix;
+
+  /**
+   * @param loggerPrefix the package of the framework's annotations
+   */
+  public Misuses(String loggerPrefix) {
+    this.loggerPrefix = loggerPrefix;
+  }
+
+  /** The logger that is named after the framework's {@code @LeaderOnly}. */
+  public Logger log() {
+    return System.getLogger(loggerPrefix + ".LeaderOnly");
+  }
 
   /** Sets the only listener, which runs on the reporting thread. */
   public void onNewProblem(Runnable listener) {
@@ -47,7 +61,7 @@ public final class Misuses {
     if (!reported.contains(subject) && problems.size() < MAX_MISUSES && reported.add(subject)) {
       WorkProblem misuse = new WorkProblem(WorkProblem.Kind.MISUSE, name, cause);
       problems.add(misuse);
-      System.getLogger("dev.incumbent.spring.LeaderOnly").log(Level.WARNING, misuse.cause());
+      log().log(Level.WARNING, misuse.cause());
       onNewProblem.run();
     }
   }
@@ -59,15 +73,19 @@ public final class Misuses {
 
   /** Logs a warning once, to the logger that is named after {@code annotation}. */
   public void warnOnce(Class<?> annotation, String cause) {
+    warnOnce(System.getLogger(annotation.getName()), cause);
+  }
+
+  public void warnOnce(Logger log, String cause) {
     if (warnings.add(cause)) {
-      System.getLogger(annotation.getName()).log(Level.WARNING, cause);
+      log.log(Level.WARNING, cause);
     }
   }
 
   /** Logs only the first cause for this subject, for a finding whose text varies. */
   public void warnOncePer(Object subject, String cause) {
     if (warnings.add(subject)) {
-      System.getLogger("dev.incumbent.spring.LeaderElections").log(Level.WARNING, cause);
+      System.getLogger(loggerPrefix + ".LeaderElections").log(Level.WARNING, cause);
     }
   }
 

@@ -1,4 +1,4 @@
-package dev.incumbent.spring.internal.leader;
+package dev.incumbent.internal.leader;
 
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
@@ -8,7 +8,6 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.RejectedException;
-import dev.incumbent.spring.LeaderOnly;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -40,8 +39,7 @@ import java.util.function.Supplier;
  * <p>Threads: thread-safe. Only a leader takes the lock, under which it waits for the coordinator
  * until its lease ends at most.
  */
-public final class TickRecords {
-  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
+final class TickRecords {
   private static final long POLL_MILLIS = 100;
 
   /** How long a tick is assumed to wait for its scheduler at most. It affects only a warning. */
@@ -61,6 +59,7 @@ public final class TickRecords {
   private final InstantSource clock;
   private final Supplier<Optional<Elections>> coordinator;
   private final Runnable catchUpAgain;
+  private final Logger log;
   private final Map<LeaderOnlyMethod, CronTicks> methods = new ConcurrentHashMap<>();
 
   /** The latest of each bean's method. */
@@ -82,7 +81,9 @@ public final class TickRecords {
       SkippedCalls calls,
       InstantSource clock,
       Supplier<Optional<Elections>> coordinator,
-      Runnable catchUpAgain) {
+      Runnable catchUpAgain,
+      Logger log) {
+    this.log = log;
     this.calls = calls;
     this.clock = clock;
     this.coordinator = coordinator;
@@ -100,7 +101,7 @@ public final class TickRecords {
   }
 
   /** Keeps a skipped call if it stands for a tick, and returns whether it does. */
-  public synchronized boolean keep(Object bean, LeaderOnlyMethod method, Runnable again) {
+  synchronized boolean keep(Object bean, LeaderOnlyMethod method, Runnable again) {
     Optional<Instant> tick = findTick(method);
     skipped.removeIf(it -> it.isOf(bean, method));
     tick.ifPresent(at -> skipped.add(new SkippedTick(bean, method, at, again)));
@@ -112,7 +113,7 @@ public final class TickRecords {
    *
    * @throws LeadershipLostException if the leadership ends first; the call must not start
    */
-  public void beforeCall(Object bean, LeaderOnlyMethod method, Leadership leadership) {
+  void beforeCall(Object bean, LeaderOnlyMethod method, Leadership leadership) {
     Optional<Instant> tick = findTick(method);
     if (tick.isEmpty()) {
       return;
@@ -163,7 +164,7 @@ public final class TickRecords {
         }
       }
     } catch (LeadershipLostException e) {
-      LOG.log(Level.DEBUG, "The next leadership decides about the skipped ticks", e);
+      log.log(Level.DEBUG, "The next leadership decides about the skipped ticks", e);
     } finally {
       lock.unlock();
     }
@@ -247,7 +248,7 @@ public final class TickRecords {
           throw e; // The stored mark would let a successor repeat this tick.
         }
         String cause = "Cannot record the cron ticks of '%s', so a failover can miss one. %s";
-        LOG.log(Level.WARNING, cause.formatted(leadership.election(), e.getMessage()));
+        log.log(Level.WARNING, cause.formatted(leadership.election(), e.getMessage()));
         records = Optional.empty();
       } catch (LeadershipLostException e) {
         throw e;
@@ -276,7 +277,7 @@ public final class TickRecords {
     }
   }
 
-  private static void warn(LeaderOnlyMethod method, Instant tick, String why) {
-    LOG.log(Level.WARNING, POSSIBLY_MISSED.formatted(method.name(), tick, why));
+  private void warn(LeaderOnlyMethod method, Instant tick, String why) {
+    log.log(Level.WARNING, POSSIBLY_MISSED.formatted(method.name(), tick, why));
   }
 }
