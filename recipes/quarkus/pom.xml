@@ -36,6 +36,11 @@
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-hibernate</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.cronutils</groupId>
+      <artifactId>cron-utils</artifactId>
+      <version>${cron-utils.version}</version>
+    </dependency>
     <!-- Only APIs, which Quarkus brings. ArC brings those of Jakarta. The tests are in the suite `frameworks`. -->
     <dependency>
       <groupId>io.quarkus.arc</groupId>
@@ -49,6 +54,18 @@
         </exclusion>
         <exclusion>
           <groupId>org.jboss.logging</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.quarkus</groupId>
+      <artifactId>quarkus-scheduler-api</artifactId>
+      <version>${quarkus-arc.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>

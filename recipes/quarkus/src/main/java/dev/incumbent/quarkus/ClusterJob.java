@@ -41,7 +41,8 @@ public @interface ClusterJob {
 
   /**
    * See {@link dev.incumbent.jobs.CronSchedule}; it is not the Quartz syntax of {@code @Scheduled}.
-   * With {@code -}, the job runs only on request.
+   * That numbers the weekdays differently, so an expression with six fields must name them, as in
+   * {@code MON-FRI}. With {@code -}, the job runs only on request.
    */
   @Nonbinding
   String cron();

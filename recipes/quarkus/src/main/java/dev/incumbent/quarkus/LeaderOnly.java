@@ -25,9 +25,25 @@ import java.lang.annotation.Target;
  * that began without this leadership. So does a call from the work of another election, unless the
  * method is scheduled, an observer or a {@link #broadcast}.
  *
+ * <p><b>A scheduled method</b> skips a tick while its last call is running, whatever its {@code
+ * concurrentExecution}. One that takes a {@code ScheduledExecution} does so for each trigger. A
+ * replica that schedules none of an election's scheduled methods campaigns only if one is called.
+ *
  * <p><b>At startup</b>, a call waits until the replica is elected, or sees the leader renew its
  * lease, for up to {@code incumbent.startup-wait}. <b>At shutdown</b>, a running call gets the stop
- * signal, and has the rest of the lease to finish.
+ * signal. Its lease is renewed for up to {@code quarkus.shutdown.timeout}, or 20 s if that is not
+ * set.
+ *
+ * <p><b>Catching up.</b> A new leader makes up for the {@code every} call that it skipped last, and
+ * in its first hour for {@code @Startup} methods and observers of {@code StartupEvent}. It makes up
+ * for its latest skipped cron tick if no leader has started that (<a
+ * href="{@docRoot}/guarantees.html#L-12">L-12</a>). A startup call that has read a set stop signal,
+ * or has thrown after it, is called again in this replica's next leadership.
+ *
+ * <p><b>Failures.</b> When a scheduled method, or one without parameters, throws {@code
+ * incumbent.max-failures} times in a row, the leader hands over to a waiting replica. If the method
+ * fails everywhere, hand-overs back off from 1 min to 1 h. The readiness check lists failing and
+ * hanging methods, and stays up.
  *
  * <p>The check runs inside Quarkus' security checks and outside {@code @Transactional}. The method
  * must not be private or static, and must finish its work before it returns: it cannot return a
@@ -39,8 +55,7 @@ import java.lang.annotation.Target;
  * href="{@docRoot}/guarantees.html#S-3">S-3</a>).
  *
  * <p>Not guaranteed: fencing of any other effect, such as an HTTP call, or of work on other
- * threads. Unlike in Spring, a new leader does not make up for skipped calls, and a leader whose
- * method keeps failing does not hand over.
+ * threads.
  */
 @Documented
 @InterceptorBinding

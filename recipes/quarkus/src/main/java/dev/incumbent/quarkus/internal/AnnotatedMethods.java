@@ -3,6 +3,10 @@ package dev.incumbent.quarkus.internal;
 import static dev.incumbent.error.FailureCode.REJECTED;
 import static dev.incumbent.quarkus.internal.QuarkusSettings.require;
 
+import java.lang.reflect.InvocationTargetException;
+import io.quarkus.arc.ManagedContext;
+import io.quarkus.arc.InstanceHandle;
+import io.quarkus.arc.ClientProxy;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.RejectedException;
@@ -47,7 +51,30 @@ public final class AnnotatedMethods {
   private static final String ASYNCHRONOUS =
       ".*\\.(concurrent\\.(Future|CompletionStage|Flow.Publisher)|mutiny\\.Uni|reactivestreams\\.Publisher|vertx\\.core\\.Future|coroutines\\.(Job|flow\\.Flow))";
 
-  record BeanMethod(Bean<?> bean, Method method) {
+  /**
+   * @param loader the application's, through which Quarkus finds its configuration. Dev mode replaces it
+   */
+  record BeanMethod(Bean<?> bean, Method method, ClassLoader loader) {
+    /** Calls it on one of Incumbent's threads, with its interceptors and a request context. */
+    void invoke(Object[] arguments) throws Exception {
+      ClassLoader before = Thread.currentThread().getContextClassLoader();
+      Thread.currentThread().setContextClassLoader(loader);
+      ManagedContext request = Arc.container().requestContext();
+      request.activate();
+      try (InstanceHandle<?> handle = Arc.container().instance((InjectableBean<?>) bean)) {
+        method.setAccessible(true);
+        method.invoke(ClientProxy.unwrap(handle.get()), arguments);
+      } catch (InvocationTargetException e) {
+        if (e.getCause() instanceof Error error) {
+          throw error;
+        }
+        throw e.getCause() instanceof Exception cause ? cause : e;
+      } finally {
+        request.terminate();
+        Thread.currentThread().setContextClassLoader(before);
+      }
+    }
+
     /** Whether an alternative subclass, such as a mock, has taken the bean's place. */
     boolean isReplaced() {
       BeanManager beans = Arc.container().beanManager();
@@ -68,12 +95,13 @@ public final class AnnotatedMethods {
       AnnotatedMethods found = new AnnotatedMethods();
       List<String> classes = List.of(parameters.get("classes", String[].class));
       Set<String> removed = new TreeSet<>(List.of(parameters.get("jobs", String[].class)));
+      ClassLoader loader = Thread.currentThread().getContextClassLoader();
       BeanManager beans = Arc.container().beanManager();
       for (Bean<?> bean : beans.getBeans(Object.class, Any.Literal.INSTANCE)) {
         if (((InjectableBean<?>) bean).getKind() == InjectableBean.Kind.CLASS
             && classes.contains(bean.getBeanClass().getName())) {
           removed.remove(bean.getBeanClass().getName());
-          find(bean.getBeanClass()).forEach(it -> found.methods.add(new BeanMethod(bean, it)));
+          find(bean.getBeanClass()).forEach(it -> found.methods.add(new BeanMethod(bean, it, loader)));
         }
       }
       require(

@@ -1,11 +1,11 @@
 package dev.incumbent.quarkus.internal;
 
+import java.util.List;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.quarkus.ClusterJob;
 import dev.incumbent.quarkus.ClusterLock;
 import dev.incumbent.quarkus.LeaderOnly;
 import dev.incumbent.quarkus.internal.JobMethods.JobInterceptor;
-import dev.incumbent.quarkus.internal.LeaderMethods.LeaderInterceptor;
 import dev.incumbent.quarkus.internal.LockMethods.LockInterceptor;
 import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.Produces;
@@ -48,6 +48,8 @@ import java.util.stream.Stream;
 public final class BeanDiscovery implements BuildCompatibleExtension {
   private static final String PACKAGE = "dev.incumbent.quarkus.internal.";
   private static final String QUALIFIER = "io.quarkus.agroal.DataSource";
+  private static final String NO_EFFECT =
+      "Incumbent's annotations have no effect on the private or static method %s.%s(). Remove that modifier.";
 
   private static final Map<String, Class<? extends Annotation>> INTERCEPTORS =
       Map.of(
@@ -74,7 +76,7 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
   @Discovery
   public void addBeans(ScannedClasses classes) {
     AnnotatedMethods.ANNOTATIONS.forEach(it -> classes.add(it.getName()));
-    Stream.of(QuarkusSettings.class, QuarkusDatabase.class, ReplicaBeans.class)
+    Stream.of(QuarkusSettings.class, QuarkusDatabase.class, ReplicaBeans.class, CallerTransactions.class)
         .forEach(it -> classes.add(it.getName()));
     Stream.of(ReplicaLifecycle.class, LeaderMethods.class, JobMethods.class, LockMethods.class)
         .forEach(it -> classes.add(it.getName()));
@@ -126,21 +128,33 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
    * Reads the class file, because {@code withAnnotations} and {@code methods()} would make Quarkus
    * warn of every optional class that any library refers to.
    */
-  private static boolean hasAnnotatedMethods(ClassInfo type) throws IOException {
+  private static List<MethodInfo> annotatedMethods(ClassInfo type) throws IOException {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     try (InputStream file = loader.getResourceAsStream(type.name().replace('.', '/') + ".class")) {
-      return file != null
-          && new String(file.readAllBytes(), StandardCharsets.ISO_8859_1)
-              .contains("Ldev/incumbent/quarkus/")
-          && !type.isAbstract()
-          && !type.isInterface()
-          && type.methods().stream().anyMatch(BeanDiscovery::isAnnotated);
+      boolean refersToAnnotations =
+          file != null
+              && new String(file.readAllBytes(), StandardCharsets.ISO_8859_1)
+                  .contains("Ldev/incumbent/quarkus/");
+      return refersToAnnotations
+          ? type.methods().stream().filter(BeanDiscovery::isAnnotated).toList()
+          : List.of();
     }
   }
 
+  private static boolean needsBean(ClassInfo type, List<MethodInfo> annotated) {
+    return !type.isAbstract()
+        && !type.isInterface()
+        && annotated.stream().anyMatch(it -> !it.isStatic());
+  }
+
+  /** Quarkus calls a static method, even a scheduled one, in any class and without a bean. */
   @Enhancement(types = Object.class, withSubtypes = true)
-  public void noteClass(ClassInfo type) throws IOException {
-    if (hasAnnotatedMethods(type)
+  public void noteClass(ClassInfo type, Messages messages) throws IOException {
+    List<MethodInfo> annotated = annotatedMethods(type);
+    annotated.stream()
+        .filter(MethodInfo::isStatic)
+        .forEach(it -> messages.error(NO_EFFECT.formatted(it.declaringClass().name(), it.name())));
+    if (needsBean(type, annotated)
         && type.annotations().stream()
             .noneMatch(it -> BEAN_ANNOTATION.matcher(it.name()).matches())) {
       mustBeBeans.add(type.name());
@@ -160,11 +174,9 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
         if (isAnnotated(method)) {
           beans.add(type.name());
         }
-        if (isAnnotated(method) && (Modifier.isPrivate(method.modifiers()) || method.isStatic())) {
-          messages.error(
-              "Incumbent's annotations have no effect on the private or static method %s.%s(). Remove that modifier."
-                  .formatted(type.name(), method.name()));
-        } else if (method.hasAnnotation(ClusterJob.class)) {
+        if (isAnnotated(method) && Modifier.isPrivate(method.modifiers())) {
+          messages.error(NO_EFFECT.formatted(type.name(), method.name()));
+        } else if (method.hasAnnotation(ClusterJob.class) && !method.isStatic()) {
           jobs.add(type.name());
           var _ = invokers.createInvoker(bean, method).withInstanceLookup().build();
         }
@@ -179,7 +191,7 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
               + " produces a FencedDataSource, but incumbent-quarkus has its own. Delete that producer, and inject the FencedDataSource instead.");
     } else if (bean.isProducerMethod()
         && bean.producerMethod().returnType() instanceof ClassType produced
-        && hasAnnotatedMethods(produced.declaration())) {
+        && needsBean(produced.declaration(), annotatedMethods(produced.declaration()))) {
       // Quarkus does not intercept a producer's result.
       mustBeBeans.add(produced.declaration().name());
     }

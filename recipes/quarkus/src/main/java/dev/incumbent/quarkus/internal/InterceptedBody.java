@@ -20,8 +20,12 @@ final class InterceptedBody implements LockBody<@Nullable Object, Exception> {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // It ignores that the body's type argument is nullable.
   public @Nullable Object run(Leadership unused) throws Exception {
+    return proceed();
+  }
+
+  @SuppressWarnings("NullAway") // It ignores that the result's type argument is nullable.
+  @Nullable Object proceed() throws Exception {
     hasBegun = true;
     return FencedDataSource.withFence(call::proceed);
   }

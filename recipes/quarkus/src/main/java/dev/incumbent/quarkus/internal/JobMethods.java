@@ -63,7 +63,6 @@ final class JobMethods {
       QuarkusSettings settings,
       QuarkusDatabase database,
       Provider<Jobs> jobBeans) {
-    ClassLoader loader = Thread.currentThread().getContextClassLoader();
     List<Runnable> checked = new ArrayList<>();
     Set<String> names = new HashSet<>();
     methods.forEach(
@@ -76,13 +75,12 @@ final class JobMethods {
           boolean isTransactional = isTransactional(it.bean().getBeanClass(), method);
           JobDefinition job = define(method, settings, database);
           require(names.add(job.name()), "Another job has the same name. Give each its own.");
-          method.setAccessible(true);
           Jobs jobs = jobBeans.get();
           DataSource source = jobs.dataSource();
           require(
               !isTransactional || !FencedPool.ignoresTransactions(database.pool()),
               "The data source does not take part in transactions. Remove its property jdbc.transactions=disabled.");
-          JobTask task = run -> attempt(new JobCall(it, run, source, isTransactional), loader);
+          JobTask task = run -> attempt(new JobCall(it, run, source, isTransactional));
           checked.add(
               isTransactional
                   ? () -> jobs.scheduleWithOwnTransaction(job, task)
@@ -112,6 +110,7 @@ final class JobMethods {
             : zone.isEmpty()
                 ? JobDefinition.of(name, cron)
                 : JobDefinition.of(name, cron, ZoneId.of(zone));
+    WeekdayNumbers.requireNames(cron);
     job = job.catchUp(declared.catchUp()).onUnknownOutcome(declared.onUnknownOutcome());
     job = declared.adjustForDst() ? job : job.withoutDstAdjustment();
     job = settings.duration(declared.skipAfter()).map(job::skipAfter).orElse(job);
@@ -138,28 +137,13 @@ final class JobMethods {
         .findFirst();
   }
 
-  /** Quarkus finds its configuration through the thread's class loader, which dev mode replaces. */
-  private static void attempt(JobCall call, ClassLoader loader) throws Exception {
-    BeanMethod job = call.target();
-    ClassLoader before = Thread.currentThread().getContextClassLoader();
-    Thread.currentThread().setContextClassLoader(loader);
-    ManagedContext request = Arc.container().requestContext();
-    request.activate();
-    try (InstanceHandle<?> handle = Arc.container().instance((InjectableBean<?>) job.bean())) {
-      Object bean = ClientProxy.unwrap(handle.get());
-      PENDING.set(call);
-      Object[] arguments =
-          Arrays.copyOf(new Object[] {call.run()}, job.method().getParameterCount());
-      job.method().invoke(bean, arguments);
-    } catch (InvocationTargetException e) {
-      if (e.getCause() instanceof Error error) {
-        throw error;
-      }
-      throw e.getCause() instanceof Exception cause ? cause : e;
+  private static void attempt(JobCall call) throws Exception {
+    int parameters = call.target().method().getParameterCount();
+    PENDING.set(call);
+    try {
+      call.target().invoke(Arrays.copyOf(new Object[] {call.run()}, parameters));
     } finally {
       PENDING.remove();
-      request.terminate();
-      Thread.currentThread().setContextClassLoader(before);
     }
   }
 

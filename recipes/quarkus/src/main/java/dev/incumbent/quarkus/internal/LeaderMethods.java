@@ -1,136 +1,214 @@
 package dev.incumbent.quarkus.internal;
 
 import static dev.incumbent.error.FailureCode.REJECTED;
-import static dev.incumbent.quarkus.internal.AnnotatedMethods.notRun;
-import static dev.incumbent.quarkus.internal.QuarkusSettings.require;
 
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.ExecutionException;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CopyOnWriteArrayList;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.ElectionName;
-import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.ElectionKind;
-import dev.incumbent.election.internal.LeadershipFrame;
-import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.error.Failure;
+import dev.incumbent.internal.EndLog;
+import dev.incumbent.internal.Misuses;
+import dev.incumbent.internal.leader.LeaderEngine;
+import dev.incumbent.internal.leader.LeaderFramework;
+import dev.incumbent.internal.leader.LeaderOnlyMethod;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Timing;
 import dev.incumbent.quarkus.LeaderOnly;
+import dev.incumbent.quarkus.internal.AnnotatedMethods.BeanMethod;
+import dev.incumbent.threads.internal.Daemon;
 import jakarta.annotation.Priority;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.BeforeDestroyed;
 import jakarta.enterprise.event.Observes;
-import jakarta.enterprise.event.ObservesAsync;
+import jakarta.enterprise.event.Shutdown;
 import jakarta.enterprise.event.Startup;
-import jakarta.enterprise.inject.Instance;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-import jakarta.interceptor.AroundInvoke;
-import jakarta.interceptor.Interceptor;
-import jakarta.interceptor.InvocationContext;
-import jakarta.transaction.TransactionSynchronizationRegistry;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** Campaigns in the elections of {@link LeaderOnly} methods, and runs their calls. Thread-safe. */
+/**
+ * Describes the {@link LeaderOnly} methods to the {@link LeaderEngine}, and starts and stops it with
+ * the application. Thread-safe.
+ */
 @Singleton
-final class LeaderMethods {
-  private static final String FROM_JOB =
-      "its caller is a job, which can run on any replica. Call a method without @LeaderOnly.";
-  private static final String IN_TRANSACTION =
-      "its caller's transaction would commit unfenced. Put @LeaderOnly on the method that begins the transaction.";
-  private static final String FROM_OTHER =
-      "the work of another election called it, and this replica does not lead '%s'. Use one election for both, or call a method without @LeaderOnly.";
-  private static final String ON_STANDBY =
-      "this replica does not lead '%s'. Call it on the leader, or make it void so that other replicas skip it.";
+final class LeaderMethods implements LeaderFramework {
+  private static final String NOT_DRAINED =
+      "A @LeaderOnly method is still running %s s after its stop signal, and has only the rest of its lease. Make it check the stop signal, or raise quarkus.shutdown.timeout.";
 
-  final Map<Method, StandingCandidate> candidates = new ConcurrentHashMap<>();
+  final Misuses misuses = new Misuses(LeaderOnly.class.getPackageName());
+  final LeaderEngine engine = new LeaderEngine(this, misuses);
+  final Map<Method, LeaderOnlyMethod> declared = new ConcurrentHashMap<>();
+
+  private final List<BeanMethod> beans = new CopyOnWriteArrayList<>();
+  private final Map<List<?>, AtomicInteger> running = new ConcurrentHashMap<>();
+  private final QuarkusSettings settings;
+  private volatile Duration drainTimeout = Duration.ZERO;
+  private volatile boolean campaigns;
+  private volatile boolean closing;
+
+  LeaderMethods(QuarkusSettings settings) {
+    this.settings = settings;
+  }
 
   void campaign(
       @Observes @Priority(ReplicaLifecycle.START) Startup event,
       AnnotatedMethods methods,
-      QuarkusSettings settings,
       QuarkusDatabase database,
       Incumbent incumbent) {
-    Map<ElectionName, StandingCandidate> elections = new HashMap<>();
-    Map<ElectionName, List<String>> fences = new HashMap<>();
-    Duration outages = settings.find("survive-outages", Duration.class).orElse(Duration.ZERO);
+    campaigns = settings.campaigns();
+    drainTimeout = settings.shutdownTimeout();
+    Map<String, LeadOptions> options = new HashMap<>();
     methods.forEach(
         LeaderOnly.class,
         it -> {
-          LeaderOnly declared = it.method().getAnnotation(LeaderOnly.class);
-          ElectionName name = new ElectionName(settings.resolve(declared.value())).composed();
-          require(
-              !name.value().contains("#{"),
-              "#{...} is not evaluated. Use a property placeholder, ${...}. That renames the election, so stop all replicas before you deploy it.");
-          List<String> own = settings.resolve(declared.fences());
-          require(
-              own.equals(fences.computeIfAbsent(name, any -> own)),
-              "Another method of its election names other fences. Name the same ones in both.");
-          LeadOptions options = settings.leadOptions(database.fences(own)).surviveOutages(outages);
-          var _ = options.fences(); // validates the options
-          elections.computeIfAbsent(name, any -> new StandingCandidate(incumbent, name, options));
-          candidates.put(it.method(), elections.get(name));
+          LeaderOnlyMethod method = declared.computeIfAbsent(it.method(), this::describe);
+          beans.add(it);
+          engine.register(List.of(method));
+          options.put(method.election(), settings.electionOptions(database.fences(method.fences())));
         });
-    if (settings.campaigns()) {
-      elections.values().forEach(it -> it.campaign(settings.candidate(), settings.startupWait()));
+    if (campaigns) {
+      engine.start(incumbent, settings.owners(), options.keySet(), options::get);
+    }
+    if (!options.isEmpty()) {
+      engine.startWatch(incumbent.coordinator());
     }
   }
 
-  /** Whether the leader gets a call of its own, or the caller does not know the method. */
-  static boolean mayBeSkipped(Method method) {
-    return AnnotatedMethods.has(method, "Schedule[ds]")
-        || method.getAnnotation(LeaderOnly.class).broadcast()
+  private LeaderOnlyMethod describe(Method method) {
+    LeaderOnly annotation = method.getAnnotation(LeaderOnly.class);
+    String name = AnnotatedMethods.name(method);
+    String resolved = new ElectionName(settings.resolve(annotation.value())).composed().value();
+    String election = LeaderOnlyMethod.requireEvaluated(resolved, name);
+    List<String> fences = settings.resolve(annotation.fences());
+    if (AnnotatedMethods.has(method, "Schedule[ds]")) {
+      return new QuarkusSchedules(method, settings).describe(name, election, fences);
+    }
+    return new LeaderOnlyMethod(
+        name,
+        election,
+        Schedule.NONE,
+        method.getReturnType() == void.class,
+        method.getParameterCount() == 0,
+        isCalledAtStartup(method) ? CatchUp.STARTUP : CatchUp.NEVER,
+        Timing.NONE,
+        Optional.empty(),
+        fences);
+  }
+
+  private static boolean isCalledAtStartup(Method method) {
+    return AnnotatedMethods.has(method, "Startup")
         || Stream.of(method.getParameters())
-            .anyMatch(it ->
-                it.isAnnotationPresent(Observes.class)
-                    || it.isAnnotationPresent(ObservesAsync.class));
+            .filter(it -> it.isAnnotationPresent(Observes.class))
+            .map(it -> it.getType().getName())
+            .anyMatch(Set.of(Startup.class.getName(), "io.quarkus.runtime.StartupEvent")::contains);
   }
 
-  /** Quarkus checks security at 150, and begins transactions at 200. */
-  @Interceptor
-  @Priority(Interceptor.Priority.PLATFORM_BEFORE + 170)
-  static final class LeaderInterceptor {
-    private final RequestSessions sessions = new RequestSessions();
-    @Inject LeaderMethods methods;
-    @Inject Instance<TransactionSynchronizationRegistry> transactions;
+  /** Counts the calls of one bean's method and trigger. */
+  AtomicInteger running(List<?> key) {
+    return running.computeIfAbsent(key, any -> new AtomicInteger());
+  }
 
-    @AroundInvoke
-    @Nullable Object call(InvocationContext call) throws Exception {
-      Method method = call.getMethod();
-      StandingCandidate candidate = AnnotatedMethods.prepared(methods.candidates, method);
-      Optional<Leadership> caller = LeadershipFrame.findBeyondLocks();
-      InterceptedBody body = new InterceptedBody(call);
-      if (caller.isPresent() && caller.get().election().composed().equals(candidate.election)) {
-        // Even after the stop signal, so that work that has begun can finish as a whole.
-        caller.get().requireValid();
-        return body.run(caller.get());
-      } else if (caller.isPresent() && ElectionKind.of(caller.get().election()).isJob()) {
-        throw notRun(REJECTED, method, FROM_JOB);
-      } else if (AnnotatedMethods.isInTransaction(transactions)) {
-        // Hibernate would flush the method's writes at the commit, without the leadership.
-        throw notRun(REJECTED, method, IN_TRANSACTION);
-      }
-      Optional<Leadership> leadership = candidate.awaitLeadership();
+  /** Several beans can inherit a method, and Quarkus intercepts each in a subclass of its own. */
+  Runnable again(Class<?> subclass, Method method, Object[] arguments) {
+    return () -> {
       try {
-        if (leadership.isPresent()) {
-          return leadership.get().call(() -> sessions.run(body, leadership.get()));
+        for (BeanMethod it : beans) {
+          if (it.method().equals(method) && it.bean().getBeanClass() == subclass.getSuperclass()) {
+            it.invoke(arguments);
+          }
         }
-      } catch (LeadershipLostException e) {
-        if (body.hasBegun) {
-          throw e;
-        }
+      } catch (RuntimeException e) {
+        throw e;
+      } catch (Exception e) {
+        throw new UndeclaredThrowableException(e);
       }
-      // Quarkus requires a @Scheduled method that is not asynchronous to be void too.
-      if (method.getReturnType() != void.class) {
-        throw notRun(REJECTED, method, ON_STANDBY.formatted(candidate.election));
+    };
+  }
+
+  /**
+   * After the application's observers of the shutdown, which may be leader-only too. A call that
+   * outlasts the timeout has the rest of its lease.
+   */
+  void drain(@Observes @Priority(Integer.MAX_VALUE - 1) Shutdown event) {
+    if (!closing) {
+      closing = true;
+      engine.watch().stop();
+      try {
+        engine.stop(LeaderEngine.SHUTDOWN).get(drainTimeout.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (ExecutionException | TimeoutException e) {
+        misuses.log().log(Level.WARNING, NOT_DRAINED.formatted(drainTimeout.toSeconds()));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
       }
-      if (caller.isPresent() && !mayBeSkipped(method)) {
-        throw notRun(REJECTED, method, FROM_OTHER.formatted(candidate.election));
-      }
-      candidate.skipped(AnnotatedMethods.name(method), caller.isPresent());
-      return null;
+      engine.close();
     }
+  }
+
+  /** Before {@link ReplicaLifecycle} closes the coordinator. */
+  void drainAfterFailedStart(
+      @Observes @Priority(0) @BeforeDestroyed(ApplicationScoped.class) Object event) {
+    drain(new Shutdown());
+  }
+
+  @Override
+  public Duration startupWait() {
+    return settings.startupWait();
+  }
+
+  @Override
+  public int maxFailures() {
+    return settings.maxFailures();
+  }
+
+  @Override
+  public boolean mayCampaign() {
+    return campaigns && !closing;
+  }
+
+  @Override
+  public boolean isClosing() {
+    return closing;
+  }
+
+  /** Quarkus' scheduler also gives each call a thread of its own. */
+  @Override
+  public Optional<MethodScheduler> findScheduler() {
+    return Optional.of((qualifier, task) -> Daemon.start("incumbent-catch-up", task));
+  }
+
+  @Override
+  public LeaderEvents newEvents() {
+    return (election, leadership) ->
+        misuses.log().log(Level.INFO, "Started leading " + EndLog.describe(leadership));
+  }
+
+  @Override
+  public RuntimeException notLeading(String message) {
+    return Failure.of(REJECTED, message).toException();
+  }
+
+  @Override
+  public String startupHooks() {
+    return "an observer of StartupEvent";
+  }
+
+  @Override
+  public String poolSizeProperty() {
+    return "quarkus.thread-pool.max-threads";
   }
 }

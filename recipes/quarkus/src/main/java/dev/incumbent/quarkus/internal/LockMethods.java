@@ -60,7 +60,7 @@ final class LockMethods {
       QuarkusDatabase database,
       Incumbent incumbent,
       Instance<LockListener> listeners,
-      Instance<TransactionSynchronizationRegistry> transactions) {
+      CallerTransactions transactions) {
     Map<String, List<?>> shapes = new HashMap<>();
     methods.forEach(
         ClusterLock.class,
@@ -80,7 +80,7 @@ final class LockMethods {
                   .fencedBy(database.fences(fences).toArray(Fence[]::new))
                   .candidate(settings.candidate())
                   .sweep(settings.flag("locks.sweep", true))
-                  .transactionCheck(() -> AnnotatedMethods.isInTransaction(transactions));
+                  .transactionCheck(transactions::wouldCommitUnfenced);
           listeners.forEach(builder::listener);
           builder.listener(new RequestSessions());
           lease.ifPresent(builder::lease);

@@ -1,5 +1,7 @@
 package dev.incumbent.quarkus.internal;
 
+import dev.incumbent.internal.leader.ElectionOwners;
+import dev.incumbent.internal.leader.CandidateSettings;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.Fence;
@@ -57,6 +59,10 @@ final class QuarkusSettings {
     }
   }
 
+  <T> Optional<T> quarkus(String name, Class<T> type) {
+    return config.getOptionalValue("quarkus." + name, type);
+  }
+
   Optional<String> text(String name) {
     return find(name, String.class);
   }
@@ -76,6 +82,11 @@ final class QuarkusSettings {
 
   boolean isFenced() {
     return flag("fenced", true);
+  }
+
+  /** Whether these are the settings of an ordinary test: in-memory elections and no fence. */
+  boolean isUnfencedTest() {
+    return !isFenced() && coordinator().startsWith("mem:");
   }
 
   boolean campaigns() {
@@ -140,29 +151,48 @@ final class QuarkusSettings {
     return wait;
   }
 
+  int maxFailures() {
+    return CandidateSettings.requireMaxFailures(find("max-failures", Integer.class).orElse(3));
+  }
+
+  /** How long a shutdown renews the leases of running leader-only calls. */
+  Duration shutdownTimeout() {
+    return quarkus("shutdown.timeout", Duration.class).orElse(Duration.ofSeconds(20));
+  }
+
+  private CandidateSettings candidateSettings() {
+    return new CandidateSettings(
+        find("priority", Integer.class).orElse(0),
+        find("prefer-after", Duration.class).orElse(null),
+        find("prefer-interval", Duration.class).orElse(null),
+        find("revocation", Revocation.class).orElse(null),
+        find("survive-outages", Duration.class).orElse(null));
+  }
+
   LeadOptions leadOptions(List<Fence> fences) {
     boolean isFast = flag("fast-failover", false);
-    require(
-        !isFast || !isAfterLease(),
-        "incumbent.fast-failover contradicts incumbent.revocation=after-lease. Remove one.");
-    Optional<Duration> after = find("prefer-after", Duration.class);
-    Duration interval =
-        find("prefer-interval", Duration.class).orElse(PreferenceWait.DEFAULT_INTERVAL);
-    LeadOptions options =
-        LeadOptions.defaults()
-            .candidate(candidate())
-            .priority(find("priority", Integer.class).orElse(0))
-            .campaign(it -> after.isPresent() ? it.preferred(after.get(), interval) : it);
-    options = fences.isEmpty() ? options : options.fencedBy(fences.toArray(Fence[]::new));
-    // The builder rejects ON_SUSPICION without a fence, so only fenced work gets it.
-    Optional<Revocation> revocation =
-        find("revocation", Revocation.class).filter(it -> isAfterLease() || !fences.isEmpty());
-    options = options.campaign(it -> revocation.map(it::revocation).orElse(it));
+    LeadOptions own = LeadOptions.defaults();
+    own = fences.isEmpty() ? own : own.fencedBy(fences.toArray(Fence[]::new));
+    LeadOptions options = candidateSettings().asDefaultsOf(own, candidate(), isFast);
     return isFast ? options.fastFailover() : options;
   }
 
+  /** The options of leader-only methods. A test without a fence has no outage to survive. */
+  LeadOptions electionOptions(List<Fence> fences) {
+    LeadOptions options = leadOptions(fences);
+    var _ = options.fences(); // validates the options
+    return isUnfencedTest() ? options : candidateSettings().withOutages(options, client().timings().ttl());
+  }
+
+  /** The same names as for the application's jobs. */
+  ElectionOwners owners() {
+    return new ElectionOwners(
+        text("jobs.application").or(() -> quarkus("application.name", String.class)).orElse(""),
+        text("jobs.takes-over-from").map(it -> List.of(it.strip().split("\\s*,\\s*", -1))).orElse(List.of()));
+  }
+
   Jobs.Builder configure(Jobs.Builder jobs) {
-    config.getOptionalValue("quarkus.application.name", String.class).ifPresent(jobs::application);
+    quarkus("application.name", String.class).ifPresent(jobs::application);
     apply("jobs.application", String.class, jobs::application);
     apply("jobs.takes-over-from", String.class, it -> jobs.takesOverFrom(it.split(",", -1)));
     apply("jobs.poll-interval", Duration.class, jobs::pollInterval);
@@ -171,7 +201,7 @@ final class QuarkusSettings {
     apply("jobs.history-size", Integer.class, jobs::historySize);
     apply("jobs.shutdown-timeout", Duration.class, jobs::shutdownTimeout);
     return jobs.candidate(candidate())
-        .createTables(flag("create-tables", true))
+        .createTables(isUnfencedTest() || flag("create-tables", true))
         .cronEnabled(flag("jobs.cron-enabled", true))
         .secondary(flag("jobs.secondary", false));
   }

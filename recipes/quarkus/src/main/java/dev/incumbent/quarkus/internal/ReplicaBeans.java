@@ -54,12 +54,14 @@ final class ReplicaBeans {
 
   @Produces
   @Singleton
-  Jobs jobs(Incumbent incumbent, QuarkusSettings settings, QuarkusDatabase database) {
+  Jobs jobs(Incumbent incumbent, QuarkusSettings settings, QuarkusDatabase database, ReplicaLifecycle lifecycle) {
+    FencedDataSource fenced = lifecycle.jobFence(settings, database);
     Jobs jobs =
         settings
             .configure(
-                Jobs.builder(incumbent, database.fenced()).maxConcurrentRuns(database.budget()))
+                Jobs.builder(incumbent, fenced).maxConcurrentRuns(database.budget()))
             .build();
+    lifecycle.adopt(jobs);
     if (!settings.campaigns()) {
       var _ = jobs.drain();
     }

@@ -1,5 +1,6 @@
 package dev.incumbent.quarkus.internal;
 
+import dev.incumbent.jobs.internal.TestJobSchema;
 import dev.incumbent.Incumbent;
 import dev.incumbent.fence.jdbc.ClaimReservation;
 import dev.incumbent.fence.jdbc.FencedDataSource;
@@ -29,6 +30,7 @@ final class ReplicaLifecycle {
 
   private static final Logger LOG = System.getLogger("dev.incumbent.quarkus");
 
+  private final TestJobSchema testSchema = new TestJobSchema(LOG);
   private volatile Optional<Jobs> jobs = Optional.empty();
   private volatile Optional<Incumbent> incumbent = Optional.empty();
   private volatile Optional<ClaimReservation> claims = Optional.empty();
@@ -44,7 +46,7 @@ final class ReplicaLifecycle {
     database.requireFenceWon();
     var _ = database.budget();
     settings
-        .names("incumbent\\.(max[-.]failures|shards\\..*)")
+        .names("incumbent\\.shards\\..*")
         .forEach(it -> LOG.log(Level.WARNING, it + " has no effect in Quarkus. Remove it."));
     LeadershipContext.setEnabled(settings.flag("propagate-leadership", false));
     Incumbent connected = incumbents.get();
@@ -56,6 +58,17 @@ final class ReplicaLifecycle {
       jobs = Optional.of(jobBeans.get());
       prepare(database.fenced(), settings.flag("create-tables", true));
     }
+  }
+
+  /** Returns the fence of the jobs' own statements. A test without a fence needs one too. */
+  FencedDataSource jobFence(QuarkusSettings settings, QuarkusDatabase database) {
+    return settings.isUnfencedTest() ? testSchema.fence(database.pool(), false) : database.fenced();
+  }
+
+  /** Closes them at the shutdown. */
+  void adopt(Jobs created) {
+    jobs = Optional.of(created);
+    var _ = created.observe(testSchema.listener());
   }
 
   private void prepare(FencedDataSource fenced, boolean createsTables) {
@@ -87,5 +100,6 @@ final class ReplicaLifecycle {
     jobs.ifPresent(Jobs::close);
     incumbent.ifPresent(Incumbent::close);
     claims.ifPresent(ClaimReservation::close);
+    testSchema.close();
   }
 }

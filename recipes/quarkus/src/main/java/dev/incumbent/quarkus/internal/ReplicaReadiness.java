@@ -28,8 +28,8 @@ final class ReplicaReadiness implements HealthCheck {
   public HealthCheckResponse call() {
     Coordinator coordinator = incumbent.get().coordinator();
     CoordinatorHealth health = coordinator.health();
-    boolean isReady =
-        health.state() == CoordinatorHealth.State.AVAILABLE
+    boolean isConnected = health.state() == CoordinatorHealth.State.AVAILABLE;
+    boolean isReady = isConnected
             ? health.canLead()
             : !settings.isInDataSource() && !settings.flag("down-on-outage", false);
     HealthCheckResponseBuilder response = HealthCheckResponse.named("incumbent").status(isReady);
@@ -38,9 +38,9 @@ final class ReplicaReadiness implements HealthCheck {
       response.withData("why", health.why());
     }
     leaders
-        .candidates
-        .values()
-        .forEach(it -> response.withData("election " + it.election, it.role()));
+        .engine
+        .candidates()
+        .forEach((name, it) -> response.withData("election " + name, it.role(isConnected)));
     LockNames.fold(coordinator.problems())
         .forEach(it -> response.withData(it.kind().label() + " " + it.name(), it.cause()));
     return response.build();

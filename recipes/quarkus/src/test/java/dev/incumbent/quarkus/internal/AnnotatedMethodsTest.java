@@ -51,11 +51,11 @@ final class AnnotatedMethodsTest {
   }
 
   @Test
-  void anotherElectionsWorkMaySkipOnlyABroadcastOrAnObserver() {
+  void recognizesAnObserverWhichAnotherElectionsWorkMaySkip() {
     assertThat(AnnotatedMethods.find(Prices.class))
-        .filteredOn(LeaderMethods::mayBeSkipped)
+        .filteredOn(LeaderInterceptor::isObserver)
         .extracting(Method::getName)
-        .containsExactlyInAnyOrder("on", "observe");
+        .containsExactly("observe");
   }
 
   /** It is recognized by its simple name. */

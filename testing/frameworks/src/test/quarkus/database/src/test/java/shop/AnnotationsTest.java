@@ -71,14 +71,14 @@ public class AnnotationsTest {
               quarkus.hibernate-orm.trail.schema-management.strategy=update
               incumbent.coordinator=mem:unused
               incumbent.propagate-leadership=true
-              incumbent.max-failures=3
+              incumbent.shards.orders.count=3
               shop.election=relay
               """,
               Note.class,
               Trail.class),
           "Data source '<default>' is fenced",
           "are not fenced: [archive]",
-          "incumbent.max-failures has no effect");
+          "incumbent.shards.orders.count has no effect");
 
   @Inject Work work;
   @Inject TestCoordinator coordinator;
@@ -155,7 +155,7 @@ public class AnnotationsTest {
       });
       assertThatThrownBy(() -> work.lead(() -> ""))
           .isInstanceOf(RejectedException.class)
-          .hasMessageContaining("does not lead 'relay'");
+          .hasMessageContaining("not the leader of election 'relay'");
       assertThatThrownBy(() -> work.leadHourly(() -> work.leadOrSkip(() -> {})))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("another election");

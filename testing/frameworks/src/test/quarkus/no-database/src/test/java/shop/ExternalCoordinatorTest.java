@@ -44,7 +44,7 @@ public class ExternalCoordinatorTest {
   void aStandbyWaitsOnlyUntilItSeesTheLeaderRenew() {
     Instant deadline = Instant.now().plusSeconds(60);
 
-    assertThatThrownBy(work::leadTaken).hasMessageContaining("does not lead 'taken'");
+    assertThatThrownBy(work::leadTaken).hasMessageContaining("not the leader of election 'taken'");
     assertThat(Instant.now()).isBefore(deadline);
   }
 

@@ -1,0 +1,134 @@
+package dev.incumbent.quarkus.internal;
+
+import static dev.incumbent.error.FailureCode.REJECTED;
+import static dev.incumbent.quarkus.internal.AnnotatedMethods.notRun;
+
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.internal.leader.LeaderCall;
+import dev.incumbent.internal.leader.LeaderOnlyMethod;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
+import dev.incumbent.quarkus.LeaderOnly;
+import jakarta.annotation.Priority;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.ObservesAsync;
+import jakarta.inject.Inject;
+import jakarta.interceptor.AroundInvoke;
+import jakarta.interceptor.Interceptor;
+import jakarta.interceptor.InvocationContext;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the calls of {@link LeaderOnly} methods to the engine, except for a tick whose method is
+ * still running. Quarkus checks security at the priority 150, and begins transactions at 200.
+ */
+@Interceptor
+@Priority(Interceptor.Priority.PLATFORM_BEFORE + 170)
+final class LeaderInterceptor {
+  private static final String FROM_JOB =
+      "its caller is a job, which can run on any replica. Call a method without @LeaderOnly.";
+  private static final String IN_TRANSACTION =
+      "its caller's transaction would commit unfenced. Put @LeaderOnly on the method that begins the transaction.";
+
+  private final RequestSessions sessions = new RequestSessions();
+  @Inject LeaderMethods methods;
+  @Inject CallerTransactions transactions;
+
+  @AroundInvoke
+  @Nullable Object call(InvocationContext context) throws Exception {
+    Method target = context.getMethod();
+    LeaderOnlyMethod method = AnnotatedMethods.prepared(methods.declared, target);
+    boolean isOutermost = method.findOwnLeadership().isEmpty();
+    if (isOutermost) {
+      Optional<Leadership> caller = LeadershipFrame.findBeyondLocks();
+      if (caller.isPresent() && caller.get().election().value().startsWith("job/")) {
+        throw notRun(REJECTED, target, FROM_JOB);
+      } else if (transactions.wouldCommitUnfenced()) {
+        // Hibernate would flush the method's writes at the commit, without the leadership.
+        throw notRun(REJECTED, target, IN_TRANSACTION);
+      }
+    }
+    boolean isScheduled = method.schedule() != Schedule.NONE;
+    String trigger = isScheduled ? QuarkusSchedules.trigger(context.getParameters()) : "";
+    AtomicInteger running = methods.running(List.of(context.getTarget().getClass(), target, trigger));
+    try {
+      if (running.getAndIncrement() > 0 && isOutermost && isScheduled && QuarkusSchedules.isTick()) {
+        methods.misuses.log().log(Level.DEBUG, "Skipped " + method.name() + ", which is running");
+        return null;
+      }
+      return methods.engine.call(method, new InterceptedCall(context, running));
+    } finally {
+      running.decrementAndGet();
+    }
+  }
+
+  static boolean isObserver(Method method) {
+    return Stream.of(method.getParameters())
+        .anyMatch(it ->
+            it.isAnnotationPresent(Observes.class) || it.isAnnotationPresent(ObservesAsync.class));
+  }
+
+  private final class InterceptedCall implements LeaderCall {
+    private final InvocationContext context;
+    private final InterceptedBody body;
+    private final Object identity;
+
+    InterceptedCall(InvocationContext context, Object identity) {
+      this.context = context;
+      this.identity = identity;
+      body = new InterceptedBody(context);
+    }
+
+    @Override
+    public Method target() {
+      return context.getMethod();
+    }
+
+    /** Not the instance: in some scopes, each tick has its own. */
+    @Override
+    public Object bean() {
+      return identity;
+    }
+
+    @Override
+    public Runnable again() {
+      return methods.again(context.getTarget().getClass(), target(), context.getParameters().clone());
+    }
+
+    @Override
+    public boolean isEventListener() {
+      return isObserver(target());
+    }
+
+    @Override
+    public boolean isBroadcast() {
+      return target().getAnnotation(LeaderOnly.class).broadcast();
+    }
+
+    @Override
+    public Optional<Object> proceed() throws Exception {
+      return Optional.ofNullable(body.proceed());
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // It ignores that the body's type argument is nullable.
+    public Optional<Object> proceedUnder(Leadership leadership, Runnable beforeStart)
+        throws Exception {
+      return leadership.call(() -> {
+        beforeStart.run();
+        return Optional.ofNullable(sessions.run(body, leadership));
+      });
+    }
+
+    @Override
+    public boolean hasBegun() {
+      return body.hasBegun;
+    }
+  }
+}
