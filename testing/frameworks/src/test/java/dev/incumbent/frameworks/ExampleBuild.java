@@ -61,6 +61,23 @@ public final class ExampleBuild {
   }
 
   /**
+   * Packages a copy of the module {@code src/test/quarkus/replica}, and returns its runnable jar.
+   *
+   * @param shared one of these tests' classes, which is compiled into it
+   */
+  static synchronized Path quarkusReplica(Class<?> shared) throws Exception {
+    Path tests = TARGET.resolveSibling("src/test");
+    Path copy = TARGET.resolve("quarkus-replica");
+    Path log = TARGET.resolve("quarkus-replica.log");
+    run(log, "rm", "-rf", copy, REPOSITORY);
+    run(log, "cp", "-R", tests.resolve("quarkus"), copy);
+    Path source = tests.resolve("java").resolve(shared.getName().replace('.', '/') + ".java");
+    run(log, "cp", source, copy.resolve("replica/src/main/java"));
+    maven(log, copy.resolve("replica"), "package", "--no-transfer-progress");
+    return copy.resolve("replica/target/quarkus-app/quarkus-run.jar");
+  }
+
+  /**
    * Returns the class path of an application with these artifacts of Incumbent.
    *
    * @param bom the {@code GROUP:ARTIFACT:VERSION} that it imports

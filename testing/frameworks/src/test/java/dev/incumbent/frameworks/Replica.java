@@ -2,6 +2,7 @@ package dev.incumbent.frameworks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.DefaultSignals;
@@ -30,17 +31,20 @@ record Replica(String name, Process process, int port, Path logFile) {
 
   static Replica start(String name, Path jar, Map<String, String> environment, Path logs)
       throws IOException {
+    return start(name, List.of("-jar", jar.toString()), environment, logs);
+  }
+
+  /**
+   * @param program the arguments of {@code java}
+   */
+  static Replica start(String name, List<String> program, Map<String, String> environment, Path logs)
+      throws IOException {
     int port = Ports.free();
     Path log = Files.createDirectories(logs).resolve(name + ".log");
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     List<String> command =
-        List.of(
-            java,
-            "-Xmx256m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-jar",
-            jar.toString());
+        new ArrayList<>(List.of(java, "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    command.addAll(program);
     ProcessBuilder builder =
         new ProcessBuilder(DefaultSignals.around(command))
             .directory(logs.toFile())
