@@ -61,7 +61,7 @@
     <dependency>
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-scheduler-api</artifactId>
-      <version>${quarkus-arc.version}</version>
+      <version>${quarkus-scheduler.version}</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>

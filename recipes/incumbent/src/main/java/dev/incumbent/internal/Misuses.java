@@ -1,7 +1,7 @@
 package dev.incumbent.internal;
 
-import java.lang.System.Logger;
 import dev.incumbent.election.WorkProblem;
+import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Set;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
-import dev.incumbent.internal.Misuses;
 import dev.incumbent.spring.internal.datasource.Routers;
 import java.sql.SQLException;
 import java.time.Instant;

@@ -3,7 +3,6 @@ package dev.incumbent.spring;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.spring.internal.leader.LeaderOnlyDeclarations;
-import dev.incumbent.internal.leader.LeaderOnlyMethod;
 import kotlin.Metadata;
 import kotlin.Unit;
 import kotlin.coroutines.Continuation;

@@ -2,12 +2,12 @@ package dev.incumbent.spring;
 
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.locks.LockBody;
 import dev.incumbent.locks.Locks;
 import dev.incumbent.locks.NamedLock;
 import dev.incumbent.spring.internal.BeanMethods;
 import dev.incumbent.spring.internal.FenceBeans;
-import dev.incumbent.internal.Misuses;
 import dev.incumbent.spring.internal.locks.KeyOperands;
 import java.lang.reflect.Method;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package dev.incumbent.spring;
 
-import dev.incumbent.spring.internal.leader.LeaderOnlyDeclarations;
+import dev.incumbent.internal.leader.LeaderOnlyMethod;
 import dev.incumbent.spring.internal.AdvisingPostProcessor;
 import dev.incumbent.spring.internal.BeanMethods;
-import dev.incumbent.internal.leader.LeaderOnlyMethod;
+import dev.incumbent.spring.internal.leader.LeaderOnlyDeclarations;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;

@@ -134,11 +134,16 @@ abstract class LeaderOnlyContract {
   private Replica start(String name, boolean schedules, String cron) throws IOException {
     Map<String, String> environment =
         Map.of(
-            "DATABASE_URL", server.url(),
-            "INCUMBENT_CANDIDATE", name,
-            "INCUMBENT_TTL", TTL.toSeconds() + "s",
-            "SCHEDULES", String.valueOf(schedules),
-            "RARE_CRON", cron);
+            "DATABASE_URL",
+            server.url(),
+            "INCUMBENT_CANDIDATE",
+            name,
+            "INCUMBENT_TTL",
+            TTL.toSeconds() + "s",
+            "SCHEDULES",
+            String.valueOf(schedules),
+            "RARE_CRON",
+            cron);
     Replica replica = Replica.start(name, program, environment, directory);
     replicas.add(replica);
     awaitLine(replica, "> problems");

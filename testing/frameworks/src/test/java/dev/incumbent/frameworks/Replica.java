@@ -2,7 +2,6 @@ package dev.incumbent.frameworks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.DefaultSignals;
@@ -16,6 +15,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +37,8 @@ record Replica(String name, Process process, int port, Path logFile) {
   /**
    * @param program the arguments of {@code java}
    */
-  static Replica start(String name, List<String> program, Map<String, String> environment, Path logs)
+  static Replica start(
+      String name, List<String> program, Map<String, String> environment, Path logs)
       throws IOException {
     int port = Ports.free();
     Path log = Files.createDirectories(logs).resolve(name + ".log");

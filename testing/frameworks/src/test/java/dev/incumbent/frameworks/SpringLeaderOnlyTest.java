@@ -30,7 +30,8 @@ final class SpringLeaderOnlyTest extends LeaderOnlyContract {
   @Import({Scheduling.class, Work.class})
   static class Application {
     public static void main(String[] arguments) {
-      ContractWork.ready(SpringApplication.run(Application.class, arguments).getBean(Incumbent.class));
+      ContractWork.ready(
+          SpringApplication.run(Application.class, arguments).getBean(Incumbent.class));
     }
   }
 

@@ -31,8 +31,7 @@ public record CandidateSettings(
           "incumbent.prefer-interval has no effect by itself. Also set incumbent.prefer-after.");
     }
     check("incumbent.prefer-after", () -> preference(preferAfter, null));
-    check(
-        "incumbent.prefer-interval", () -> preference(preferAfter, preferInterval));
+    check("incumbent.prefer-interval", () -> preference(preferAfter, preferInterval));
   }
 
   /** Drops the cause, because Spring Boot shows only the innermost message of a failed startup. */
@@ -64,7 +63,8 @@ public record CandidateSettings(
   }
 
   /** Returns the options of a bean, with these properties as their defaults. */
-  public LeadOptions asDefaultsOf(LeadOptions bean, @Nullable String candidate, boolean fastFailover) {
+  public LeadOptions asDefaultsOf(
+      LeadOptions bean, @Nullable String candidate, boolean fastFailover) {
     if (isAfterLease() && fastFailover) {
       throw new IllegalStateException(
           "incumbent.fast-failover replaces a leader before its lease expires, which"
@@ -72,8 +72,7 @@ public record CandidateSettings(
     }
     boolean suspects = revocation == Revocation.ON_SUSPICION && !bean.fences().isEmpty();
     LeadOptions base = LeadOptions.defaults().campaign(it -> applyTo(it, suspects));
-    return bean.withDefaults(
-        Optional.ofNullable(candidate).map(base::candidate).orElse(base));
+    return bean.withDefaults(Optional.ofNullable(candidate).map(base::candidate).orElse(base));
   }
 
   /** Adds {@link #surviveOutages} to the options of one election, and checks the result. */

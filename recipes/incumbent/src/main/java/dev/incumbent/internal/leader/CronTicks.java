@@ -2,17 +2,14 @@ package dev.incumbent.internal.leader;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The instants of one method's cron ticks since this replica started. A framework's scheduler need not
- * pass them, so a call stands for the latest one.
+ * The instants of one method's cron ticks since this replica started. A framework's scheduler need
+ * not pass them, so a call stands for the latest one.
  *
  * <p>Threads: thread-safe.
  */

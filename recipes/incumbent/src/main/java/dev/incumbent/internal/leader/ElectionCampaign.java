@@ -1,5 +1,6 @@
 package dev.incumbent.internal.leader;
 
+import java.util.concurrent.locks.LockSupport;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.LeadershipListener;
@@ -20,10 +21,10 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Preference;
 import dev.incumbent.election.internal.Successors;
 import dev.incumbent.error.PermissionDeniedException;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.internal.PreferenceWait;
 import dev.incumbent.internal.SelfStopping;
 import dev.incumbent.internal.ServiceErrors;
-import dev.incumbent.internal.Misuses;
 import dev.incumbent.internal.leader.LeaderFramework.LeaderComponent;
 import dev.incumbent.internal.leader.LeaderFramework.LeaderEvents;
 import dev.incumbent.threads.internal.Daemon;
@@ -55,6 +56,7 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   private static final int GUEST_PRIORITY = -CampaignConfig.MAX_PRIORITY;
   private static final long POLL_MILLIS = 100;
   private static final long SLOW_POLL_MILLIS = 1_000;
+  private static final long BEGIN_MILLIS = 1_000;
 
   /** Lets other jobs that were due in the same second as a failed one start first. */
   private static final long HAND_OVER_DELAY_MILLIS = 250;
@@ -191,6 +193,23 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
     return announced;
   }
 
+  /**
+   * The client shows a leadership shortly before it calls {@link #begin}. A caller that has seen it,
+   * such as a test, must not be skipped.
+   */
+  void awaitBegin() {
+    for (int millis = 0; millis < BEGIN_MILLIS && isAboutToBegin(); millis++) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+    }
+  }
+
+  private boolean isAboutToBegin() {
+    return held.isEmpty()
+        && !stopping
+        && candidacy.isDone()
+        && candidacy.join().findLeadership().filter(it -> !it.stopSignal().isSet()).isPresent();
+  }
+
   /** Where cron ticks are recorded. A leader that survives outages must not depend on that. */
   Optional<Elections> findRecords() {
     return Optional.of(environment.incumbent().coordinator().elections())
@@ -209,8 +228,9 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
       if (stopping) {
         return CompletableFuture.completedStage(granted);
       }
-      held = Optional.of(leadership);
+      // In this order, for awaitBegin().
       answer.expect();
+      held = Optional.of(leadership);
     }
     IN_LISTENER.set(true);
     try {

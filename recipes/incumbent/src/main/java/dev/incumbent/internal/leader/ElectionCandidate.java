@@ -10,19 +10,18 @@ import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.internal.leader.CandidateProtocol.Action;
 import dev.incumbent.internal.leader.CandidateProtocol.Event;
 import dev.incumbent.internal.leader.CandidateProtocol.State;
 import dev.incumbent.internal.leader.ElectionCampaign.Environment;
 import dev.incumbent.internal.leader.HandOverPolicy.DueHandOver;
-import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
-import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
-import dev.incumbent.internal.Misuses;
 import dev.incumbent.internal.leader.LeaderFramework.LeaderComponent;
 import dev.incumbent.internal.leader.LeaderFramework.LeaderEvents;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -358,6 +356,7 @@ public final class ElectionCandidate implements WorkWatch.Duty {
     }
     boolean isStarting = protocol.awaitsStart() && isStartupThread();
     if (!isStarting && !ElectionCampaign.isInListener()) {
+      campaign.ifPresent(ElectionCampaign::awaitBegin);
       answer.await();
     }
     return findLeadership();

@@ -1,13 +1,14 @@
 package dev.incumbent.internal.leader;
 
-import dev.incumbent.election.internal.LeadershipFrame;
-import dev.incumbent.election.Leadership;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.LeadershipFrame;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * What the declaration of a {@code @LeaderOnly} method says, in either framework. A bound component and a {@code @PerShard} method are described in the same way.
+ * What the declaration of a {@code @LeaderOnly} method says, in either framework. A bound component
+ * and a {@code @PerShard} method are described in the same way.
  *
  * @param isSkipped whether a call on a standby does nothing, because no caller needs its result
  * @param isJob whether its failures are the replica's own, and not caused by a caller's arguments

@@ -1,13 +1,12 @@
 package dev.incumbent.internal.leader;
 
-import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.internal.leader.LeaderFramework.MethodScheduler;
 import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -113,7 +112,8 @@ public final class SkippedCalls {
     try {
       for (LatestCall call : scheduled) {
         // The thread that notices the election may be doing other work.
-        CurrentLeadership.runDetached(() -> jobs.orElseThrow().execute(call.method.scheduler(), call));
+        CurrentLeadership.runDetached(
+            () -> jobs.orElseThrow().execute(call.method.scheduler(), call));
       }
     } catch (RejectedExecutionException e) {
       log.log(Level.DEBUG, "The scheduler is shutting down", e);

@@ -4,10 +4,10 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.election.internal.CoordinatorWiring;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
 import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
 import dev.incumbent.internal.leader.SuspensionPolicy.MethodProgress;
-import dev.incumbent.internal.Misuses;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -22,16 +22,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports {@code @LeaderOnly} and {@code @PerShard} methods that fail or hang, and applies the {@link
- * SuspensionPolicy} to each election and shard group (L-6). Once the replica is switched off, it
- * reports those that no other serves. It counts its own checks, one a second, so that a paused
- * process does not look blocked.
+ * Reports {@code @LeaderOnly} and {@code @PerShard} methods that fail or hang, and applies the
+ * {@link SuspensionPolicy} to each election and shard group (L-6). Once the replica is switched
+ * off, it reports those that no other serves. It counts its own checks, one a second, so that a
+ * paused process does not look blocked.
  *
  * <p>Threads: thread-safe.
  */
@@ -255,7 +253,9 @@ public final class WorkWatch {
           .filter(it -> it.method().catchUp() == CatchUp.SCHEDULED && !it.isWorking())
           .filter(it -> missedChecks(it) >= REPORT_CHECKS && duty.isHeld())
           .findAny()
-          .map(it -> STARVED.formatted(it.method().name(), missedChecks(it), framework.poolSizeProperty()));
+          .map(it ->
+              STARVED.formatted(
+                  it.method().name(), missedChecks(it), framework.poolSizeProperty()));
     }
   }
 }

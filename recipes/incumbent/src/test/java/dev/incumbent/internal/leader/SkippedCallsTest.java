@@ -20,7 +20,8 @@ class SkippedCallsTest {
   private static final LeaderOnlyMethod RUNNER = method("runner", CatchUp.STARTUP);
 
   private final AtomicLong nanos = new AtomicLong();
-  private final SkippedCalls calls = new SkippedCalls(Optional::empty, nanos::get, System.getLogger("test"));
+  private final SkippedCalls calls =
+      new SkippedCalls(Optional::empty, nanos::get, System.getLogger("test"));
   private final Queue<String> runs = new ConcurrentLinkedQueue<>();
   private final Object bean = new Object();
 

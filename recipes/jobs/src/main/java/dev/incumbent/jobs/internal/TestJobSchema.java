@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A temporary schema for the job tables of one test context. Spring keeps several contexts open on
- * one database, and with a shared table they would run each other's jobs. In any framework, a fence also accepts only the first coordinator that claimed it.
+ * one database, and with a shared table they would run each other's jobs. In any framework, a fence
+ * also accepts only the first coordinator that claimed it.
  */
 public final class TestJobSchema implements AutoCloseable {
   private static final long DROP_MILLIS = 5_000;

@@ -3,10 +3,6 @@ package dev.incumbent.quarkus.internal;
 import static dev.incumbent.error.FailureCode.REJECTED;
 import static dev.incumbent.quarkus.internal.QuarkusSettings.require;
 
-import java.lang.reflect.InvocationTargetException;
-import io.quarkus.arc.ManagedContext;
-import io.quarkus.arc.InstanceHandle;
-import io.quarkus.arc.ClientProxy;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.RejectedException;
@@ -15,7 +11,10 @@ import dev.incumbent.quarkus.ClusterLock;
 import dev.incumbent.quarkus.LeaderOnly;
 import dev.incumbent.quarkus.LockKey;
 import io.quarkus.arc.Arc;
+import io.quarkus.arc.ClientProxy;
 import io.quarkus.arc.InjectableBean;
+import io.quarkus.arc.InstanceHandle;
+import io.quarkus.arc.ManagedContext;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.build.compatible.spi.Parameters;
@@ -25,6 +24,7 @@ import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.transaction.Status;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.DateTimeException;
@@ -52,7 +52,8 @@ public final class AnnotatedMethods {
       ".*\\.(concurrent\\.(Future|CompletionStage|Flow.Publisher)|mutiny\\.Uni|reactivestreams\\.Publisher|vertx\\.core\\.Future|coroutines\\.(Job|flow\\.Flow))";
 
   /**
-   * @param loader the application's, through which Quarkus finds its configuration. Dev mode replaces it
+   * @param loader the application's, through which Quarkus finds its configuration. Dev mode
+   *     replaces it
    */
   record BeanMethod(Bean<?> bean, Method method, ClassLoader loader) {
     /** Calls it on one of Incumbent's threads, with its interceptors and a request context. */
@@ -101,7 +102,8 @@ public final class AnnotatedMethods {
         if (((InjectableBean<?>) bean).getKind() == InjectableBean.Kind.CLASS
             && classes.contains(bean.getBeanClass().getName())) {
           removed.remove(bean.getBeanClass().getName());
-          find(bean.getBeanClass()).forEach(it -> found.methods.add(new BeanMethod(bean, it, loader)));
+          find(bean.getBeanClass())
+              .forEach(it -> found.methods.add(new BeanMethod(bean, it, loader)));
         }
       }
       require(

@@ -1,6 +1,5 @@
 package dev.incumbent.quarkus.internal;
 
-import java.util.List;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.quarkus.ClusterJob;
 import dev.incumbent.quarkus.ClusterLock;
@@ -34,6 +33,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -76,7 +76,11 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
   @Discovery
   public void addBeans(ScannedClasses classes) {
     AnnotatedMethods.ANNOTATIONS.forEach(it -> classes.add(it.getName()));
-    Stream.of(QuarkusSettings.class, QuarkusDatabase.class, ReplicaBeans.class, CallerTransactions.class)
+    Stream.of(
+            QuarkusSettings.class,
+            QuarkusDatabase.class,
+            ReplicaBeans.class,
+            CallerTransactions.class)
         .forEach(it -> classes.add(it.getName()));
     Stream.of(ReplicaLifecycle.class, LeaderMethods.class, JobMethods.class, LockMethods.class)
         .forEach(it -> classes.add(it.getName()));

@@ -56,9 +56,13 @@ final class LeaderInterceptor {
     }
     boolean isScheduled = method.schedule() != Schedule.NONE;
     String trigger = isScheduled ? QuarkusSchedules.trigger(context.getParameters()) : "";
-    AtomicInteger running = methods.running(List.of(context.getTarget().getClass(), target, trigger));
+    AtomicInteger running =
+        methods.running(List.of(context.getTarget().getClass(), target, trigger));
     try {
-      if (running.getAndIncrement() > 0 && isOutermost && isScheduled && QuarkusSchedules.isTick()) {
+      if (running.getAndIncrement() > 0
+          && isOutermost
+          && isScheduled
+          && QuarkusSchedules.isTick()) {
         methods.misuses.log().log(Level.DEBUG, "Skipped " + method.name() + ", which is running");
         return null;
       }
@@ -98,7 +102,8 @@ final class LeaderInterceptor {
 
     @Override
     public Runnable again() {
-      return methods.again(context.getTarget().getClass(), target(), context.getParameters().clone());
+      return methods.again(
+          context.getTarget().getClass(), target(), context.getParameters().clone());
     }
 
     @Override

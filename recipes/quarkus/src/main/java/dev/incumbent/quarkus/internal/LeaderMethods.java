@@ -2,11 +2,6 @@ package dev.incumbent.quarkus.internal;
 
 import static dev.incumbent.error.FailureCode.REJECTED;
 
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.ExecutionException;
-import java.lang.reflect.UndeclaredThrowableException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.CopyOnWriteArrayList;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.ElectionName;
@@ -31,6 +26,7 @@ import jakarta.enterprise.event.Startup;
 import jakarta.inject.Singleton;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -38,12 +34,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Describes the {@link LeaderOnly} methods to the {@link LeaderEngine}, and starts and stops it with
- * the application. Thread-safe.
+ * Describes the {@link LeaderOnly} methods to the {@link LeaderEngine}, and starts and stops it
+ * with the application. Thread-safe.
  */
 @Singleton
 final class LeaderMethods implements LeaderFramework {
@@ -79,7 +79,8 @@ final class LeaderMethods implements LeaderFramework {
           LeaderOnlyMethod method = declared.computeIfAbsent(it.method(), this::describe);
           beans.add(it);
           engine.register(List.of(method));
-          options.put(method.election(), settings.electionOptions(database.fences(method.fences())));
+          options.put(
+              method.election(), settings.electionOptions(database.fences(method.fences())));
         });
     if (campaigns) {
       engine.start(incumbent, settings.owners(), options.keySet(), options::get);

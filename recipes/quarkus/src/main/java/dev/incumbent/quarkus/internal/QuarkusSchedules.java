@@ -34,9 +34,11 @@ record QuarkusSchedules(Method method, QuarkusSettings settings) {
             .filter(it -> isEnabled && !resolve(isCron(it) ? it.cron() : it.every()).matches(OFF))
             .toList();
     // A halted scheduler may never be resumed. If it is, its first call campaigns.
-    boolean isHalted = settings.quarkus("scheduler.start-mode", String.class).orElse("").matches("(?i)halted");
+    boolean isHalted =
+        settings.quarkus("scheduler.start-mode", String.class).orElse("").matches("(?i)halted");
     boolean hasCron = active.stream().anyMatch(this::isCron);
-    List<CronTicks.Trigger> crons = active.stream().filter(this::isCron).flatMap(this::parse).toList();
+    List<CronTicks.Trigger> crons =
+        active.stream().filter(this::isCron).flatMap(this::parse).toList();
     return new LeaderOnlyMethod(
         name,
         election,
@@ -72,7 +74,8 @@ record QuarkusSchedules(Method method, QuarkusSettings settings) {
       ExecutionTime times = ExecutionTime.forCron(parser.parse(resolve(schedule.cron())));
       String id = resolve(schedule.timeZone());
       ZoneId zone = id.equals(Scheduled.DEFAULT_TIMEZONE) ? ZoneId.systemDefault() : ZoneId.of(id);
-      return Stream.of(after -> times.nextExecution(after.atZone(zone)).map(ZonedDateTime::toInstant));
+      return Stream.of(
+          after -> times.nextExecution(after.atZone(zone)).map(ZonedDateTime::toInstant));
     } catch (IllegalArgumentException | DateTimeException e) {
       return Stream.empty();
     }

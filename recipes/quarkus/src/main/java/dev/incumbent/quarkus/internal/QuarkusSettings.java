@@ -1,11 +1,10 @@
 package dev.incumbent.quarkus.internal;
 
-import dev.incumbent.internal.leader.ElectionOwners;
-import dev.incumbent.internal.leader.CandidateSettings;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.Fence;
-import dev.incumbent.internal.PreferenceWait;
+import dev.incumbent.internal.leader.CandidateSettings;
+import dev.incumbent.internal.leader.ElectionOwners;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
@@ -181,14 +180,18 @@ final class QuarkusSettings {
   LeadOptions electionOptions(List<Fence> fences) {
     LeadOptions options = leadOptions(fences);
     var _ = options.fences(); // validates the options
-    return isUnfencedTest() ? options : candidateSettings().withOutages(options, client().timings().ttl());
+    return isUnfencedTest()
+        ? options
+        : candidateSettings().withOutages(options, client().timings().ttl());
   }
 
   /** The same names as for the application's jobs. */
   ElectionOwners owners() {
     return new ElectionOwners(
         text("jobs.application").or(() -> quarkus("application.name", String.class)).orElse(""),
-        text("jobs.takes-over-from").map(it -> List.of(it.strip().split("\\s*,\\s*", -1))).orElse(List.of()));
+        text("jobs.takes-over-from")
+            .map(it -> List.of(it.strip().split("\\s*,\\s*", -1)))
+            .orElse(List.of()));
   }
 
   Jobs.Builder configure(Jobs.Builder jobs) {

@@ -54,12 +54,15 @@ final class ReplicaBeans {
 
   @Produces
   @Singleton
-  Jobs jobs(Incumbent incumbent, QuarkusSettings settings, QuarkusDatabase database, ReplicaLifecycle lifecycle) {
+  Jobs jobs(
+      Incumbent incumbent,
+      QuarkusSettings settings,
+      QuarkusDatabase database,
+      ReplicaLifecycle lifecycle) {
     FencedDataSource fenced = lifecycle.jobFence(settings, database);
     Jobs jobs =
         settings
-            .configure(
-                Jobs.builder(incumbent, fenced).maxConcurrentRuns(database.budget()))
+            .configure(Jobs.builder(incumbent, fenced).maxConcurrentRuns(database.budget()))
             .build();
     lifecycle.adopt(jobs);
     if (!settings.campaigns()) {

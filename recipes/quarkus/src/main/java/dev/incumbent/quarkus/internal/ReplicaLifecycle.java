@@ -1,10 +1,10 @@
 package dev.incumbent.quarkus.internal;
 
-import dev.incumbent.jobs.internal.TestJobSchema;
 import dev.incumbent.Incumbent;
 import dev.incumbent.fence.jdbc.ClaimReservation;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.Jobs;
+import dev.incumbent.jobs.internal.TestJobSchema;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.BeforeDestroyed;

@@ -29,7 +29,8 @@ final class ReplicaReadiness implements HealthCheck {
     Coordinator coordinator = incumbent.get().coordinator();
     CoordinatorHealth health = coordinator.health();
     boolean isConnected = health.state() == CoordinatorHealth.State.AVAILABLE;
-    boolean isReady = isConnected
+    boolean isReady =
+        isConnected
             ? health.canLead()
             : !settings.isInDataSource() && !settings.flag("down-on-outage", false);
     HealthCheckResponseBuilder response = HealthCheckResponse.named("incumbent").status(isReady);

@@ -1,5 +1,8 @@
 package dev.incumbent.quarkus.internal;
 
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+import java.util.regex.MatchResult;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -9,6 +12,7 @@ import java.util.regex.Pattern;
  */
 final class WeekdayNumbers {
   private static final Pattern NUMBER = Pattern.compile("(?<![#/\\d])[0-7](?!\\d)");
+  private static final Pattern STEP = Pattern.compile("(?<![-#\\d])([0-7])(?:-([0-7]))?/([1-7])");
   private static final List<String> DAYS =
       List.of("SAT", "SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT", "SUN");
 
@@ -17,7 +21,7 @@ final class WeekdayNumbers {
   static void requireNames(String cron) {
     String[] fields = cron.split("\\s+", -1);
     // A step counts from the first day too. Quartz has no H, which takes only numbers.
-    String days = fields.length == 6 ? fields[5].replace("*/", "1-7/") : "";
+    String days = fields.length == 6 ? fields[5].replaceAll("\\*/(?=[2-7])", "1/") : "";
     if (NUMBER.matcher(days).find() && !days.matches("(?i).*\\bH\\b.*")) {
       String quartz = days.matches(".*(?<![#/\\d])0.*") ? "invalid" : names(days, 0);
       throw new IllegalArgumentException(
@@ -27,6 +31,17 @@ final class WeekdayNumbers {
   }
 
   private static String names(String days, int shift) {
-    return NUMBER.matcher(days).replaceAll(it -> DAYS.get(Integer.parseInt(it.group()) + shift));
+    return NUMBER.matcher(STEP.matcher(days).replaceAll(WeekdayNumbers::list)).replaceAll(it -> DAYS.get(Integer.parseInt(it.group()) + shift));
+  }
+
+  /** A job accepts no step in a range that starts with SUN. */
+  private static String list(MatchResult step) {
+    int first = Integer.parseInt(step.group(1));
+    int last = step.group(2) == null ? 7 : Integer.parseInt(step.group(2));
+    return first > last
+        ? step.group()
+        : IntStream.iterate(first, it -> it <= last, it -> it + Integer.parseInt(step.group(3)))
+            .mapToObj(String::valueOf)
+            .collect(Collectors.joining(","));
   }
 }

@@ -32,8 +32,9 @@ final class WeekdayNumbersTest {
         "1,FRI MON,FRI SUN,FRI",
         "6#3 SAT#3 FRI#3",
         "6L SATL FRIL",
-        "2-6/2 TUE-SAT/2 MON-FRI/2",
-        "*/2 MON-SUN/2 SUN-SAT/2"
+        "1-5 MON-FRI SUN-THU",
+"2-6/2 TUE,THU,SAT MON,WED,FRI",
+        "*/2 MON,WED,FRI,SUN SUN,TUE,THU,SAT"
       })
   void printsBothReadingsAsNamesThatKeepTheirInstants(String days, String here, String quartz) {
     assertThatThrownBy(() -> WeekdayNumbers.requireNames(AT_FOUR + days))
@@ -51,7 +52,14 @@ final class WeekdayNumbersTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"0 4 * * 1-5", "0 0 4 1 1 *", "0 0 4 ? * MON#2", "0 0 4 * * H(1-5)", "@weekly", "-"})
+      strings = {
+        "0 4 * * 1-5",
+        "0 0 4 1 1 *",
+        "0 0 4 ? * MON#2",
+        "0 0 4 * * H(1-5)",
+        "@weekly", "0 0 4 * * */1",
+        "-"
+      })
   void acceptsFiveFieldsAndNames(String cron) {
     assertThatCode(() -> WeekdayNumbers.requireNames(cron)).doesNotThrowAnyException();
   }
@@ -62,7 +70,8 @@ final class WeekdayNumbersTest {
   }
 
   private static List<Instant> asScheduled(String days) {
-    CronParser parser = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.QUARTZ));
+    CronParser parser =
+        new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.QUARTZ));
     ExecutionTime times = ExecutionTime.forCron(parser.parse(AT_FOUR + days));
     return instants(it -> times.nextExecution(it.atZone(ZoneOffset.UTC)).orElseThrow().toInstant());
   }

@@ -1,7 +1,7 @@
 package dev.incumbent.spring.internal;
 
-import dev.incumbent.internal.leader.CandidateSettings;
 import dev.incumbent.election.CandidateName;
+import dev.incumbent.internal.leader.CandidateSettings;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;

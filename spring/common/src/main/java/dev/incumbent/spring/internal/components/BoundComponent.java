@@ -1,13 +1,13 @@
 package dev.incumbent.spring.internal.components;
 
-import dev.incumbent.internal.leader.LeaderFramework.LeaderComponent;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.internal.ServiceErrors;
+import dev.incumbent.internal.leader.LeaderFramework.LeaderComponent;
+import dev.incumbent.internal.leader.StoppableLeadership;
 import dev.incumbent.spring.LeaderElections;
 import dev.incumbent.spring.LeaderLifecycle;
-import dev.incumbent.internal.leader.StoppableLeadership;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.incumbent.spring.internal.datasource;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.incumbent.spring.LeaderOnly;
 import dev.incumbent.internal.Misuses;
+import dev.incumbent.spring.LeaderOnly;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.regex.Pattern;

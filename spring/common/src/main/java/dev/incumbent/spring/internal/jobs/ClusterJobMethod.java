@@ -1,6 +1,7 @@
 package dev.incumbent.spring.internal.jobs;
 
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.Jobs;
@@ -12,7 +13,6 @@ import dev.incumbent.spring.internal.BeanMethods;
 import dev.incumbent.spring.internal.FenceBeans;
 import dev.incumbent.spring.internal.IncumbentProperties;
 import dev.incumbent.spring.internal.Libraries;
-import dev.incumbent.internal.Misuses;
 import dev.incumbent.spring.internal.datasource.ApplicationDatabase;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.annotation.Annotation;

@@ -1,12 +1,12 @@
 package dev.incumbent.spring.internal.jobs;
 
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.spring.CampaignSwitch;
 import dev.incumbent.spring.ClusterJob;
 import dev.incumbent.spring.LeaderElections;
 import dev.incumbent.spring.internal.BeanMethods;
 import dev.incumbent.spring.internal.CampaignParticipant;
-import dev.incumbent.internal.Misuses;
 import dev.incumbent.spring.internal.datasource.ApplicationDatabase;
 import dev.incumbent.spring.internal.datasource.DatabaseSetup;
 import dev.incumbent.spring.internal.leader.CandidateProperties;

@@ -1,16 +1,10 @@
 package dev.incumbent.spring.internal.leader;
 
-import dev.incumbent.internal.leader.CandidateSettings;
 import dev.incumbent.LeadOptions;
-import dev.incumbent.election.CampaignConfig;
-import dev.incumbent.election.Preference;
 import dev.incumbent.election.Revocation;
-import dev.incumbent.internal.PreferenceWait;
+import dev.incumbent.internal.leader.CandidateSettings;
 import dev.incumbent.spring.LeaderOnly;
-import dev.incumbent.spring.internal.IncumbentProperties;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -37,7 +31,8 @@ public record CandidateProperties(
     @Nullable Duration surviveOutages) {
 
   public CandidateProperties {
-    var _ = new CandidateSettings(priority, preferAfter, preferInterval, revocation, surviveOutages);
+    var _ =
+        new CandidateSettings(priority, preferAfter, preferInterval, revocation, surviveOutages);
   }
 
   public CandidateSettings settings() {

@@ -1,23 +1,20 @@
 package dev.incumbent.spring.internal.leader;
 
-import org.springframework.util.StringValueResolver;
-import org.springframework.util.StringUtils;
-import org.springframework.scheduling.support.CronExpression;
-import java.util.ArrayList;
-import java.time.ZonedDateTime;
-import java.time.ZoneId;
-import java.time.Instant;
-import dev.incumbent.internal.leader.LeaderOnlyMethod.Timing;
-import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
-import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
-import dev.incumbent.internal.leader.LeaderOnlyMethod;
 import dev.incumbent.internal.leader.CronTicks;
+import dev.incumbent.internal.leader.LeaderOnlyMethod;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Timing;
 import dev.incumbent.spring.LeaderLifecycle;
 import dev.incumbent.spring.LeaderOnly;
 import dev.incumbent.spring.PerShard;
 import dev.incumbent.spring.internal.BeanMethods;
 import dev.incumbent.spring.internal.FenceBeans;
 import java.lang.reflect.Method;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,6 +34,9 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.scheduling.support.CronExpression;
+import org.springframework.util.StringUtils;
+import org.springframework.util.StringValueResolver;
 
 /** Translates Spring's annotations into a {@link LeaderOnlyMethod}, or rejects them. */
 public final class LeaderOnlyDeclarations {
@@ -85,7 +85,8 @@ public final class LeaderOnlyDeclarations {
    *
    * @param type the class of the bean, which may have inherited {@code method}
    */
-  public static void requireNoLossIfSkipped(LeaderOnlyMethod declared, Class<?> type, Method method) {
+  public static void requireNoLossIfSkipped(
+      LeaderOnlyMethod declared, Class<?> type, Method method) {
     if (declared.schedule() != Schedule.NONE || declared.catchUp() != CatchUp.NEVER) {
       return;
     }
@@ -95,7 +96,8 @@ public final class LeaderOnlyDeclarations {
       throw new IllegalStateException(NEVER_STARTS.formatted(declared.name()));
     }
     if (declared.listener().isPresent() && !isBroadcast(method)) {
-      throw new IllegalStateException(DROPS_MESSAGES.formatted(declared.name(), declared.listener().get()));
+      throw new IllegalStateException(
+          DROPS_MESSAGES.formatted(declared.name(), declared.listener().get()));
     }
   }
 
@@ -177,7 +179,8 @@ public final class LeaderOnlyDeclarations {
         FenceBeans.names(fences.toArray(String[]::new), beans));
   }
 
-  private static Timing timing(Method method, List<Scheduled> active, ConfigurableListableBeanFactory beans) {
+  private static Timing timing(
+      Method method, List<Scheduled> active, ConfigurableListableBeanFactory beans) {
     return active.isEmpty()
         ? Timing.NONE
         : new Timing(
@@ -193,11 +196,14 @@ public final class LeaderOnlyDeclarations {
   }
 
   private static boolean repeats(Scheduled it) {
-    return hasFixedDelay(it) || it.fixedRate() >= 0 || !(it.fixedRateString() + it.cron()).isEmpty();
+    return hasFixedDelay(it)
+        || it.fixedRate() >= 0
+        || !(it.fixedRateString() + it.cron()).isEmpty();
   }
 
   /** Leaves an invalid expression to Spring, which rejects it. */
-  private static List<CronTicks.Trigger> triggers(List<Scheduled> schedules, StringValueResolver values) {
+  private static List<CronTicks.Trigger> triggers(
+      List<Scheduled> schedules, StringValueResolver values) {
     List<CronTrigger> all = new ArrayList<>();
     for (Scheduled schedule : schedules) {
       String cron = values.resolveStringValue(schedule.cron());

@@ -1,11 +1,11 @@
 package dev.incumbent.spring.internal.leader;
 
-import dev.incumbent.election.Leadership;
 import dev.incumbent.election.EndReason;
-import dev.incumbent.internal.leader.LeaderFramework.LeaderEvents;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.internal.RecentSuccesses;
+import dev.incumbent.internal.leader.LeaderFramework.LeaderEvents;
 import dev.incumbent.spring.LeadershipEnded;
 import dev.incumbent.spring.LeadershipStarted;
 import java.time.Duration;

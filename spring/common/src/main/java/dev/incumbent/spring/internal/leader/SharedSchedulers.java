@@ -1,15 +1,14 @@
 package dev.incumbent.spring.internal.leader;
 
-import dev.incumbent.spring.internal.leader.SpringScheduler.QualifiedTask;
-import dev.incumbent.internal.leader.LeaderOnlyMethod;
-import dev.incumbent.spring.LeaderOnly;
 import dev.incumbent.internal.Misuses;
+import dev.incumbent.internal.leader.LeaderOnlyMethod;
 import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
+import dev.incumbent.spring.LeaderOnly;
+import dev.incumbent.spring.internal.leader.SpringScheduler.QualifiedTask;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;

@@ -34,6 +34,7 @@ public record SpringScheduler(TaskScheduler scheduler) implements MethodSchedule
    */
   @Override
   public Optional<Future<?>> repeat(String qualifier, Runnable task, Duration delay) {
-    return Optional.ofNullable(scheduler.scheduleWithFixedDelay(new QualifiedTask(qualifier, task), delay));
+    return Optional.ofNullable(
+        scheduler.scheduleWithFixedDelay(new QualifiedTask(qualifier, task), delay));
   }
 }

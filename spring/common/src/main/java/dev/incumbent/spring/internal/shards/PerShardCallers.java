@@ -2,9 +2,9 @@ package dev.incumbent.spring.internal.shards;
 
 import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.internal.Misuses;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.PerShard;
-import dev.incumbent.internal.Misuses;
 import dev.incumbent.spring.internal.jobs.ClusterJobMethod;
 import java.util.Optional;
 

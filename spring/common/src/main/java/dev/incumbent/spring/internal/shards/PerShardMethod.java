@@ -1,6 +1,13 @@
 package dev.incumbent.spring.internal.shards;
 
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.internal.leader.CronTicks;
+import dev.incumbent.internal.leader.LeaderOnlyMethod;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
+import dev.incumbent.internal.leader.MethodCalls;
+import dev.incumbent.internal.leader.SkippedCalls;
+import dev.incumbent.internal.leader.WorkWatch;
 import dev.incumbent.shards.NotOwnerException;
 import dev.incumbent.shards.Shard;
 import dev.incumbent.shards.Shards;
@@ -9,13 +16,6 @@ import dev.incumbent.spring.PerShard;
 import dev.incumbent.spring.internal.Libraries;
 import dev.incumbent.spring.internal.jpa.BodyConnections;
 import dev.incumbent.spring.internal.jpa.OpenView;
-import dev.incumbent.internal.leader.CronTicks;
-import dev.incumbent.internal.leader.LeaderOnlyMethod;
-import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
-import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
-import dev.incumbent.internal.leader.MethodCalls;
-import dev.incumbent.internal.leader.SkippedCalls;
-import dev.incumbent.internal.leader.WorkWatch;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.UndeclaredThrowableException;

@@ -1,6 +1,5 @@
 package dev.incumbent.spring.internal.shards;
 
-import dev.incumbent.spring.internal.leader.LeaderOnlyDeclarations;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.LeaderElections;
 import dev.incumbent.spring.LeaderOnly;
@@ -8,7 +7,7 @@ import dev.incumbent.spring.PerShard;
 import dev.incumbent.spring.internal.AdvisingPostProcessor;
 import dev.incumbent.spring.internal.BeanMethods;
 import dev.incumbent.spring.internal.IncumbentProperties;
-import dev.incumbent.internal.leader.LeaderOnlyMethod;
+import dev.incumbent.spring.internal.leader.LeaderOnlyDeclarations;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;

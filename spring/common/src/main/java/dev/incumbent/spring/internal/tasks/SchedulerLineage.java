@@ -2,8 +2,8 @@ package dev.incumbent.spring.internal.tasks;
 
 import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.election.internal.Submission;
-import dev.incumbent.spring.LeaderOnly;
 import dev.incumbent.internal.Misuses;
+import dev.incumbent.spring.LeaderOnly;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
