@@ -38,7 +38,8 @@ import java.lang.annotation.Target;
  * in its first hour for {@code @Startup} methods and observers of {@code StartupEvent}. It makes up
  * for its latest skipped cron tick if no leader has started that (<a
  * href="{@docRoot}/guarantees.html#L-12">L-12</a>). A startup call that has read a set stop signal,
- * or has thrown after it, is called again in this replica's next leadership.
+ * or has thrown after it, is called again in this replica's next leadership. A scheduled method
+ * does not catch up while it is paused, or if it has its own {@code skipExecutionIf} predicate.
  *
  * <p><b>Failures.</b> When a scheduled method, or one without parameters, throws {@code
  * incumbent.max-failures} times in a row, the leader hands over to a waiting replica. If the method

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * true, logs its skipped calls, and passes these methods to {@link ContractWork}:
  *
  * <ul>
- *   <li>in the election {@code relay}: {@code relay}, at a fixed rate of one second;
+ *   <li>in the election {@code relay}: {@code relay} and {@code sweep}, at a fixed rate of one
+ *       second;
  *   <li>in the election {@code rare}: {@code hourly}, {@code cron} at {@code RARE_CRON} in UTC, and
  *       {@code startup}, once at the start.
  * </ul>
@@ -118,6 +119,7 @@ abstract class LeaderOnlyContract {
     Await.until("several ticks have passed", () -> count(b, "Skipped Work.relay") > 2);
     assertThat(count(a, "> relay begins")).isOne();
 
+    int logged = a.log().length();
     a.signal("TERM");
     awaitLine(a, "> relay drains");
     awaitLine(b, "> hourly ends"); // The idle election does not wait.
@@ -127,7 +129,7 @@ abstract class LeaderOnlyContract {
 
     assertThat(a.awaitExit()).isIn(0, 143);
     assertThat(count(a, "> relay ends")).isOne();
-    assertThat(a.log()).doesNotContain("Exception", "ERROR");
+    assertThat(a.log().substring(logged)).doesNotContain("Exception", "ERROR", "Catching up");
     awaitLine(b, "> relay ends");
   }
 

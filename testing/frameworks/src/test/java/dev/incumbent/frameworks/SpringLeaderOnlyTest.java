@@ -46,6 +46,12 @@ final class SpringLeaderOnlyTest extends LeaderOnlyContract {
       ContractWork.run("relay");
     }
 
+    @Scheduled(fixedRate = 1_000)
+    @LeaderOnly("relay")
+    void sweep() {
+      ContractWork.run("sweep");
+    }
+
     @Scheduled(fixedRate = 3_600_000)
     @LeaderOnly("rare")
     void hourly() {

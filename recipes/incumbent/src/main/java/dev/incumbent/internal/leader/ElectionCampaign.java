@@ -1,6 +1,5 @@
 package dev.incumbent.internal.leader;
 
-import java.util.concurrent.locks.LockSupport;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.LeadershipListener;
@@ -38,6 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -194,8 +194,8 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   }
 
   /**
-   * The client shows a leadership shortly before it calls {@link #begin}. A caller that has seen it,
-   * such as a test, must not be skipped.
+   * The client shows a leadership shortly before it calls {@link #begin}. A caller that has seen
+   * it, such as a test, must not be skipped.
    */
   void awaitBegin() {
     for (int millis = 0; millis < BEGIN_MILLIS && isAboutToBegin(); millis++) {

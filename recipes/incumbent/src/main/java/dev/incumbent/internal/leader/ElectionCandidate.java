@@ -162,9 +162,13 @@ public final class ElectionCandidate implements WorkWatch.Duty {
     findLeadership().ifPresent(ticks::catchUp);
   }
 
-  /** For a call that was just kept: this replica may have been elected since that call looked. */
+  /**
+   * For a call that was just kept: this replica may have been elected since that call looked. One
+   * that is draining would skip and keep the call again, in a loop.
+   */
   void catchUpUnless(Optional<Leadership> known) {
-    if (findLeadership().filter(it -> !known.equals(Optional.of(it))).isPresent()) {
+    if (framework.mayCampaign()
+        && findLeadership().filter(it -> !known.equals(Optional.of(it))).isPresent()) {
       catchUp();
     }
   }

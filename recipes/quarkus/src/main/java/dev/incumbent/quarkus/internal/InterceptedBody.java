@@ -20,6 +20,7 @@ final class InterceptedBody implements LockBody<@Nullable Object, Exception> {
   }
 
   @Override
+  @SuppressWarnings("NullAway") // It ignores that the body's type argument is nullable.
   public @Nullable Object run(Leadership unused) throws Exception {
     return proceed();
   }

@@ -54,15 +54,16 @@ final class LeaderInterceptor {
         throw notRun(REJECTED, target, IN_TRANSACTION);
       }
     }
+    methods.startIfHalted(method.election());
     boolean isScheduled = method.schedule() != Schedule.NONE;
-    String trigger = isScheduled ? QuarkusSchedules.trigger(context.getParameters()) : "";
+    String trigger =
+        LeaderMethods.hasQuarkusSchedule(target)
+            ? QuarkusSchedules.trigger(context.getParameters())
+            : "";
     AtomicInteger running =
         methods.running(List.of(context.getTarget().getClass(), target, trigger));
     try {
-      if (running.getAndIncrement() > 0
-          && isOutermost
-          && isScheduled
-          && QuarkusSchedules.isTick()) {
+      if (running.getAndIncrement() > 0 && isOutermost && isScheduled && isTick(target)) {
         methods.misuses.log().log(Level.DEBUG, "Skipped " + method.name() + ", which is running");
         return null;
       }
@@ -70,6 +71,16 @@ final class LeaderInterceptor {
     } finally {
       running.decrementAndGet();
     }
+  }
+
+  /**
+   * Whether the scheduler makes this call, through the class that it generates for the method. One
+   * from a test, a request or another scheduled method must not be dropped.
+   */
+  private static boolean isTick(Method method) {
+    String invoker = "_ScheduledInvoker_" + method.getName() + "_";
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(it -> it.getClassName().contains(invoker)));
   }
 
   static boolean isObserver(Method method) {

@@ -29,6 +29,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -49,6 +51,8 @@ import java.util.stream.Stream;
 final class LeaderMethods implements LeaderFramework {
   private static final String NOT_DRAINED =
       "A @LeaderOnly method is still running %s s after its stop signal, and has only the rest of its lease. Make it check the stop signal, or raise quarkus.shutdown.timeout.";
+  private static final String DROPPED =
+      "%s does not catch up, because its schedule is paused or the application is shutting down.";
 
   final Misuses misuses = new Misuses(LeaderOnly.class.getPackageName());
   final LeaderEngine engine = new LeaderEngine(this, misuses);
@@ -56,10 +60,15 @@ final class LeaderMethods implements LeaderFramework {
 
   private final List<BeanMethod> beans = new CopyOnWriteArrayList<>();
   private final Map<List<?>, AtomicInteger> running = new ConcurrentHashMap<>();
+
+  /** Starts each election that waits for a halted scheduler. */
+  private final Map<String, Runnable> halted = new ConcurrentHashMap<>();
+
   private final QuarkusSettings settings;
   private volatile Duration drainTimeout = Duration.ZERO;
   private volatile boolean campaigns;
   private volatile boolean closing;
+  private volatile boolean stopped;
 
   LeaderMethods(QuarkusSettings settings) {
     this.settings = settings;
@@ -83,11 +92,23 @@ final class LeaderMethods implements LeaderFramework {
               method.election(), settings.electionOptions(database.fences(method.fences())));
         });
     if (campaigns) {
-      engine.start(incumbent, settings.owners(), options.keySet(), options::get);
+      Consumer<Set<String>> start =
+          it -> engine.start(incumbent, settings.owners(), it, options::get);
+      declared.values().stream()
+          .filter(it -> it.schedule() == Schedule.ON && settings.isSchedulerHalted())
+          .forEach(it -> halted.put(it.election(), () -> start.accept(Set.of(it.election()))));
+      Set<String> others = new HashSet<>(options.keySet());
+      others.removeAll(halted.keySet());
+      start.accept(others);
     }
     if (!options.isEmpty()) {
       engine.startWatch(incumbent.coordinator());
     }
+  }
+
+  /** A halted scheduler may never be resumed, so its replica campaigns from the first call on. */
+  void startIfHalted(String election) {
+    Optional.ofNullable(halted.remove(election)).ifPresent(Runnable::run);
   }
 
   private LeaderOnlyMethod describe(Method method) {
@@ -96,19 +117,25 @@ final class LeaderMethods implements LeaderFramework {
     String resolved = new ElectionName(settings.resolve(annotation.value())).composed().value();
     String election = LeaderOnlyMethod.requireEvaluated(resolved, name);
     List<String> fences = settings.resolve(annotation.fences());
-    if (AnnotatedMethods.has(method, "Schedule[ds]")) {
+    if (hasQuarkusSchedule(method)) {
       return new QuarkusSchedules(method, settings).describe(name, election, fences);
     }
     return new LeaderOnlyMethod(
         name,
         election,
-        Schedule.NONE,
+        // Such as the annotation of quarkus-spring-scheduled.
+        AnnotatedMethods.has(method, "Schedule[ds]") ? Schedule.ON : Schedule.NONE,
         method.getReturnType() == void.class,
         method.getParameterCount() == 0,
         isCalledAtStartup(method) ? CatchUp.STARTUP : CatchUp.NEVER,
         Timing.NONE,
         Optional.empty(),
         fences);
+  }
+
+  static boolean hasQuarkusSchedule(Method method) {
+    return Stream.of(method.getAnnotations())
+        .anyMatch(it -> it.annotationType().getName().startsWith("io.quarkus.scheduler.Scheduled"));
   }
 
   private static boolean isCalledAtStartup(Method method) {
@@ -127,6 +154,10 @@ final class LeaderMethods implements LeaderFramework {
   /** Several beans can inherit a method, and Quarkus intercepts each in a subclass of its own. */
   Runnable again(Class<?> subclass, Method method, Object[] arguments) {
     return () -> {
+      if (closing || (hasQuarkusSchedule(method) && QuarkusSchedules.isPaused(method))) {
+        misuses.log().log(Level.INFO, DROPPED.formatted(AnnotatedMethods.name(method)));
+        return;
+      }
       try {
         for (BeanMethod it : beans) {
           if (it.method().equals(method) && it.bean().getBeanClass() == subclass.getSuperclass()) {
@@ -141,13 +172,18 @@ final class LeaderMethods implements LeaderFramework {
     };
   }
 
+  void beginShutdown(@Observes @Priority(Integer.MIN_VALUE) Shutdown event) {
+    closing = true;
+  }
+
   /**
    * After the application's observers of the shutdown, which may be leader-only too. A call that
    * outlasts the timeout has the rest of its lease.
    */
   void drain(@Observes @Priority(Integer.MAX_VALUE - 1) Shutdown event) {
-    if (!closing) {
+    if (!stopped) {
       closing = true;
+      stopped = true;
       engine.watch().stop();
       try {
         engine.stop(LeaderEngine.SHUTDOWN).get(drainTimeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -178,7 +214,7 @@ final class LeaderMethods implements LeaderFramework {
 
   @Override
   public boolean mayCampaign() {
-    return campaigns && !closing;
+    return campaigns && !stopped;
   }
 
   @Override

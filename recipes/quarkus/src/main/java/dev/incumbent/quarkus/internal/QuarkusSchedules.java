@@ -9,8 +9,10 @@ import dev.incumbent.internal.leader.LeaderOnlyMethod;
 import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
 import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
 import dev.incumbent.internal.leader.LeaderOnlyMethod.Timing;
+import io.quarkus.arc.Arc;
 import io.quarkus.scheduler.Scheduled;
 import io.quarkus.scheduler.ScheduledExecution;
+import io.quarkus.scheduler.Scheduler;
 import java.lang.reflect.Method;
 import java.time.DateTimeException;
 import java.time.ZoneId;
@@ -18,6 +20,7 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +29,8 @@ import java.util.stream.Stream;
  */
 record QuarkusSchedules(Method method, QuarkusSettings settings) {
   private static final String OFF = "(?i)off|disabled";
+  private static final Set<Class<?>> ALWAYS_DUE =
+      Set.of(Scheduled.Never.class, Scheduled.ApplicationNotRunning.class);
 
   LeaderOnlyMethod describe(String name, String election, List<String> fences) {
     boolean isEnabled = settings.quarkus("scheduler.enabled", Boolean.class).orElse(true);
@@ -33,19 +38,20 @@ record QuarkusSchedules(Method method, QuarkusSettings settings) {
         Stream.of(method.getAnnotationsByType(Scheduled.class))
             .filter(it -> isEnabled && !resolve(isCron(it) ? it.cron() : it.every()).matches(OFF))
             .toList();
-    // A halted scheduler may never be resumed. If it is, its first call campaigns.
-    boolean isHalted =
-        settings.quarkus("scheduler.start-mode", String.class).orElse("").matches("(?i)halted");
+    // Only Quarkus can ask the application's predicate whether a call is due now.
+    boolean catchesUp =
+        !active.isEmpty()
+            && active.stream().map(Scheduled::skipExecutionIf).allMatch(ALWAYS_DUE::contains);
     boolean hasCron = active.stream().anyMatch(this::isCron);
     List<CronTicks.Trigger> crons =
-        active.stream().filter(this::isCron).flatMap(this::parse).toList();
+        active.stream().filter(it -> catchesUp && isCron(it)).flatMap(this::parse).toList();
     return new LeaderOnlyMethod(
         name,
         election,
-        active.isEmpty() || isHalted ? Schedule.OFF : Schedule.ON,
+        active.isEmpty() ? Schedule.OFF : Schedule.ON,
         true,
         true,
-        active.isEmpty() || hasCron ? CatchUp.NEVER : CatchUp.SCHEDULED,
+        catchesUp && !hasCron ? CatchUp.SCHEDULED : CatchUp.NEVER,
         new Timing("", false, false, false, CronTicks.recorded(crons)),
         Optional.empty(),
         fences);
@@ -88,10 +94,13 @@ record QuarkusSchedules(Method method, QuarkusSettings settings) {
         : "";
   }
 
-  /** Whether the scheduler makes this call. One from a test or a request must not be dropped. */
-  static boolean isTick() {
-    String scheduler = Scheduled.class.getPackageName();
-    return StackWalker.getInstance()
-        .walk(frames -> frames.anyMatch(it -> it.getClassName().startsWith(scheduler)));
+  /** Whether the application has paused the scheduler, or one of this method's triggers. */
+  static boolean isPaused(Method method) {
+    Scheduler scheduler = Arc.container().instance(Scheduler.class).get();
+    String description = method.getDeclaringClass().getName() + "#" + method.getName();
+    return !scheduler.isRunning()
+        || scheduler.getScheduledJobs().stream()
+            .filter(it -> description.equals(it.getMethodDescription()))
+            .anyMatch(it -> scheduler.isPaused(it.getId()));
   }
 }

@@ -9,6 +9,7 @@ import dev.incumbent.jobs.Jobs;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
 import dev.incumbent.spi.ThisHost;
+import io.quarkus.runtime.LaunchMode;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,9 +84,15 @@ final class QuarkusSettings {
     return flag("fenced", true);
   }
 
-  /** Whether these are the settings of an ordinary test: in-memory elections and no fence. */
+  /** Whether this is an ordinary test, with in-memory elections and no fence. */
   boolean isUnfencedTest() {
-    return !isFenced() && coordinator().startsWith("mem:");
+    return LaunchMode.current() == LaunchMode.TEST
+        && !isFenced()
+        && coordinator().startsWith("mem:");
+  }
+
+  boolean isSchedulerHalted() {
+    return quarkus("scheduler.start-mode", String.class).orElse("").matches("(?i)halted");
   }
 
   boolean campaigns() {

@@ -87,7 +87,7 @@ final class ReplicaLifecycle {
   }
 
   /** Jobs start after the application's observers of the start, and so stop before its others. */
-  void stopJobs(@Observes @Priority(Integer.MIN_VALUE) Shutdown event) {
+  void stopJobs(@Observes @Priority(Integer.MIN_VALUE + 1) Shutdown event) {
     jobs.ifPresent(Jobs::close);
   }
 

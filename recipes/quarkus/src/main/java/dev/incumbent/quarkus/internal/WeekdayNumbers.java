@@ -1,10 +1,10 @@
 package dev.incumbent.quarkus.internal;
 
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import java.util.regex.MatchResult;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Rejects numbered weekdays in a job's six-field expression. Quarkus' {@code @Scheduled} counts
@@ -31,7 +31,9 @@ final class WeekdayNumbers {
   }
 
   private static String names(String days, int shift) {
-    return NUMBER.matcher(STEP.matcher(days).replaceAll(WeekdayNumbers::list)).replaceAll(it -> DAYS.get(Integer.parseInt(it.group()) + shift));
+    return NUMBER
+        .matcher(STEP.matcher(days).replaceAll(WeekdayNumbers::list))
+        .replaceAll(it -> DAYS.get(Integer.parseInt(it.group()) + shift));
   }
 
   /** A job accepts no step in a range that starts with SUN. */

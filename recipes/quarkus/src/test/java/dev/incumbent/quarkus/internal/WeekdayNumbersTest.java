@@ -33,7 +33,7 @@ final class WeekdayNumbersTest {
         "6#3 SAT#3 FRI#3",
         "6L SATL FRIL",
         "1-5 MON-FRI SUN-THU",
-"2-6/2 TUE,THU,SAT MON,WED,FRI",
+        "2-6/2 TUE,THU,SAT MON,WED,FRI",
         "*/2 MON,WED,FRI,SUN SUN,TUE,THU,SAT"
       })
   void printsBothReadingsAsNamesThatKeepTheirInstants(String days, String here, String quartz) {
@@ -57,7 +57,8 @@ final class WeekdayNumbersTest {
         "0 0 4 1 1 *",
         "0 0 4 ? * MON#2",
         "0 0 4 * * H(1-5)",
-        "@weekly", "0 0 4 * * */1",
+        "@weekly",
+        "0 0 4 * * */1",
         "-"
       })
   void acceptsFiveFieldsAndNames(String cron) {

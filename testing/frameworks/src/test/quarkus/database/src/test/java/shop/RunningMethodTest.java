@@ -1,10 +1,12 @@
 package shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.incumbent.quarkus.LeaderOnly;
 import io.quarkus.scheduler.Scheduled;
 import io.quarkus.scheduler.ScheduledExecution;
+import io.quarkus.scheduler.Scheduler;
 import io.quarkus.scheduler.SuccessfulExecution;
 import io.quarkus.test.QuarkusUnitTest;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -26,9 +28,11 @@ public class RunningMethodTest {
   private static final CountDownLatch TENANTS = new CountDownLatch(2);
   private static final CountDownLatch SKIPPED = new CountDownLatch(2);
   private static final CountDownLatch RELEASED = new CountDownLatch(1);
+  private static final CountDownLatch CALLED = new CountDownLatch(1);
   private static final AtomicInteger CALLS = new AtomicInteger();
 
   @Inject Requests requests;
+  @Inject Scheduler scheduler;
 
   @Test
   void skipsTicksOfAnyInstanceButNoDirectCall() throws Exception {
@@ -36,7 +40,8 @@ public class RunningMethodTest {
       assertThat(SKIPPED.await(1, TimeUnit.MINUTES)).isTrue();
       assertThat(CALLS).hasValue(2);
 
-      requests.call();
+      scheduler.newJob("caller").setInterval("1h").setTask(it -> requests.call()).schedule();
+      assertThat(CALLED.await(1, TimeUnit.MINUTES)).isTrue();
 
       assertThat(CALLS).hasValue(3);
     } finally {
@@ -74,8 +79,9 @@ public class RunningMethodTest {
     @Inject Relay relay;
 
     @ActivateRequestContext
-    void call() throws InterruptedException {
-      relay.relay();
+    void call() {
+      assertThatCode(relay::relay).doesNotThrowAnyException();
+      CALLED.countDown();
     }
 
     void returned(@Observes SuccessfulExecution event) {

@@ -17,6 +17,12 @@ class Work {
     ContractWork.run("relay");
   }
 
+  @Scheduled(every = "1s")
+  @LeaderOnly("relay")
+  void sweep() {
+    ContractWork.run("sweep");
+  }
+
   @Scheduled(every = "1h")
   @LeaderOnly("rare")
   void hourly() {
