@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Names;
+import dev.incumbent.election.internal.ElectionKind;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -97,7 +98,7 @@ public final class TableProtection {
 
   /** Also permits the runs of a scheduled job. */
   public TableProtection job(String name) {
-    return election("job/" + Names.require("job name", name));
+    return election(ElectionKind.JOB_PREFIX + Names.require("job name", name));
   }
 
   /** Also permits the owner of any shard of a group. */

@@ -4,6 +4,7 @@ import static dev.incumbent.error.FailureCode.REJECTED;
 import static dev.incumbent.quarkus.internal.AnnotatedMethods.notRun;
 
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.internal.leader.LeaderCall;
 import dev.incumbent.internal.leader.LeaderOnlyMethod;
@@ -47,7 +48,7 @@ final class LeaderInterceptor {
     boolean isOutermost = method.findOwnLeadership().isEmpty();
     if (isOutermost) {
       Optional<Leadership> caller = LeadershipFrame.findBeyondLocks();
-      if (caller.isPresent() && caller.get().election().value().startsWith("job/")) {
+      if (caller.isPresent() && ElectionKind.of(caller.get().election()).isJob()) {
         throw notRun(REJECTED, target, FROM_JOB);
       } else if (transactions.wouldCommitUnfenced()) {
         // Hibernate would flush the method's writes at the commit, without the leadership.
