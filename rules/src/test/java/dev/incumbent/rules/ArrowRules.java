@@ -10,7 +10,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import com.tngtech.archunit.library.dependencies.SliceRule;
 import dev.incumbent.rules.Layout.Module;
 import java.lang.module.ModuleFinder;
 import java.util.EnumMap;
@@ -187,7 +186,7 @@ final class ArrowRules {
   }
 
   /** No cycle among a package below the base and all packages below it. */
-  static SliceRule packagesHaveNoCycle(Layout layout, String name) {
+  static ArchRule packagesHaveNoCycle(Layout layout, String name) {
     SliceAssignment byPackage =
         new SliceAssignment() {
           @Override

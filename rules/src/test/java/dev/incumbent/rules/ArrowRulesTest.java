@@ -1,7 +1,5 @@
 package dev.incumbent.rules;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static dev.incumbent.rules.Classes.offenders;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,12 +56,10 @@ class ArrowRulesTest {
     ArrowRules.packagesHaveNoCycle(Layout.PROJECT, name).check(Classes.PROJECT);
   }
 
-  /** A feature and its parent may use each other, and an election starts its bound components. */
+  /** A feature and its parent may use each other. */
   @Test
-  void theFeaturesOfTheStarterHaveNoOtherCycle() {
-    ArrowRules.packagesHaveNoCycle(Layout.PROJECT, "spring.internal")
-        .ignoreDependency(resideInAPackage("..leader"), simpleName("BoundComponent"))
-        .check(Classes.PROJECT);
+  void theFeaturesOfTheStarterHaveNoCycle() {
+    ArrowRules.packagesHaveNoCycle(Layout.PROJECT, "spring.internal").check(Classes.PROJECT);
   }
 
   @Test
