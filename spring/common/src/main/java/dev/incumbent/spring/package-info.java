@@ -11,7 +11,7 @@
  *
  * <pre>
  * package     decides
- * leader      when this replica campaigns, hands over, and repeats a skipped call
+ * leader      what LeaderOnly means in Spring; its rules are in dev.incumbent.internal.leader
  * jobs        how a ClusterJob method is scheduled and run
  * locks       which values make an unreliable lock key; what Actuator shows of locks
  * shards      how a PerShard method and a ShardListener are called
@@ -25,11 +25,11 @@
  * types:
  *
  * <ul>
- *   <li>{@code LeaderElections} has one candidate per election. It starts them with the context,
- *       binds their components, and orders the shutdown.
+ *   <li>{@code LeaderElections} owns the engine. It starts the engine with the context, binds the
+ *       components, and orders the shutdown.
  *   <li>{@code LeaderOnlyPostProcessor} finds the {@link LeaderOnly}, {@link ClusterLock} and
  *       {@link Unfenced} methods, and orders their advice.
- *   <li>{@code LeaderOnlyInterceptor} runs a call, skips it, or throws {@link NotLeadingException}.
+ *   <li>{@code LeaderOnlyInterceptor} passes each call to the engine.
  *   <li>{@code ClusterLockInterceptor} runs each {@code ClusterLockMethod}, which validates the
  *       annotation and evaluates its key. {@link ClusterLocks} configures the lock, and rejects a
  *       call inside a transaction.

@@ -1,13 +1,11 @@
 /**
- * What the starter's features share: the settings, the checks that apply to every annotation, and
- * the reports of mistakes.
+ * What the starter's features share: the settings, and the checks that apply to every annotation.
  *
- * <p>Start with {@code Misuses}, which receives every finding about the application's setup. {@code
- * IncumbentProperties} validates the general properties. {@code BeanMethods} rejects methods that
- * no annotation can guard, {@code AdvisingPostProcessor} gives a bean its proxy, and {@code
- * FenceBeans} resolves an annotation's {@code fences}. {@code IgnoredAnnotations} warns of
- * annotations whose auto-configuration is off. A feature implements {@code CampaignParticipant} to
- * follow the replica out of service and back.
+ * <p>Start with {@code IncumbentProperties}, which validates the general properties. {@code
+ * BeanMethods} rejects methods that no annotation can guard, {@code AdvisingPostProcessor} gives a
+ * bean its proxy, and {@code FenceBeans} resolves an annotation's {@code fences}. {@code
+ * IgnoredAnnotations} warns of annotations whose auto-configuration is off. A feature implements
+ * {@code CampaignParticipant} to follow the replica out of service and back.
  *
  * <p>This package uses the public types, but no feature package. It must load without the optional
  * libraries, whose presence {@code Libraries} reports.

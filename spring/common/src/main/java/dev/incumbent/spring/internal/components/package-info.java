@@ -9,8 +9,8 @@
  * decides when to hand over, and {@code RetryContainers} finds the containers of retry topics.
  *
  * <p>Only this package touches the messaging libraries, which are all optional. It never campaigns:
- * {@code leader} passes it each leadership. It may use {@code jpa} to fence a container's
- * transaction.
+ * the engine in {@code dev.incumbent.internal.leader} passes it each leadership. It may use {@code
+ * jpa} to fence a container's transaction.
  */
 @ApiStatus.Internal
 @NullMarked
