@@ -17,8 +17,8 @@
  * cron      how an expression is rewritten or rejected before it is parsed
  * </pre>
  *
- * <p>{@code SecondaryDelay} decides how long a secondary waits, and {@code ScheduleWriteBack}, with
- * {@code JobDeployment}, whose schedule the table has.
+ * <p>{@code SecondaryDelay} decides how long a secondary waits. If replicas disagree on a schedule,
+ * {@code ScheduleWriteBack} and {@code JobDeployment} decide which one is stored.
  */
 @NullMarked
 package dev.incumbent.jobs;

@@ -13,7 +13,7 @@
  * package     decides
  * leader      what LeaderOnly means in Spring; its rules are in dev.incumbent.internal.leader
  * jobs        how a ClusterJob method is scheduled and run
- * locks       which values make an unreliable lock key; what Actuator shows of locks
+ * locks       which lock keys are reported as unreliable; what Actuator shows of locks
  * shards      how a PerShard method and a ShardListener are called
  * components  how a LeaderLifecycle's container or poller starts, stops and is fenced
  * tasks       what an asynchronous task inherits from the work that started it

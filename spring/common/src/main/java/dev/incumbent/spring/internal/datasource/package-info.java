@@ -10,9 +10,9 @@
  *       proxy, and {@code Routers} recognizes routing data sources. {@code TestTableAccess} lets an
  *       unfenced test write to protected tables.
  *   <li><b>Startup:</b> {@code DatabaseSetup} checks the pool and the database user. {@code
- *       DefaultPool} enlarges Spring Boot's pool, and {@code PoolBudget} divides it. {@code
- *       DeferredCoordinator} connects at first use. {@code OwnIncumbentSetup} serves an application
- *       that connects by itself.
+ *       DefaultPool} enlarges Spring Boot's pool if its size is unset, and {@code PoolBudget}
+ *       divides it. {@code DeferredCoordinator} connects at first use. {@code OwnIncumbentSetup}
+ *       serves an application that connects by itself.
  * </ul>
  *
  * <p>It may replace the data source bean, and change its pool and transaction managers. It uses no

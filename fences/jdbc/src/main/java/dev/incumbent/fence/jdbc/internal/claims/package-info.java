@@ -4,13 +4,13 @@
  * application's transaction. It may use {@code connections}, {@code dialects} and {@code drivers}.
  *
  * <p>Start with {@code ChangeRun}, which applies a {@code FenceChange} within a deadline: {@code
- * ChangeAttempt} updates the row, while {@code HolderEviction} terminates the sessions that block
- * it. {@code ClaimSurvey} finds out which sessions a claim may terminate. {@code ClaimReceipts}
- * recognizes a claim that came with its grant, and {@code ClaimConfirmation} reads whether a claim
- * is still the latest.
+ * ChangeAttempt} updates the row, and once {@code ChangeRun} has waited briefly, {@code
+ * HolderEviction} terminates the sessions that block it. {@code ClaimSurvey} finds out which
+ * sessions a claim may terminate. {@code ClaimReceipts} recognizes a claim that came with its
+ * grant, and {@code ClaimConfirmation} reads whether a claim is still the latest.
  *
- * <p>{@code ClaimTurn} also decides how long a claim waits. A grant claims the fence through the
- * coordinator's {@code JointClaims}.
+ * <p>{@code ClaimTurn} decides how long a claim waits for a connection. A grant claims the fence
+ * through the coordinator's {@code JointClaims}.
  */
 @ApiStatus.Internal
 @NullMarked
