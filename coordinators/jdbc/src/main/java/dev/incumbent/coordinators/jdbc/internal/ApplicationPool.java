@@ -21,6 +21,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import javax.sql.XAConnection;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Operations beyond JDBC on HikariCP, Agroal, DBCP 2 and Tomcat's pool, for the coordinator, the
@@ -111,8 +112,8 @@ public final class ApplicationPool {
    * driver ignores it. A timeout in the URL takes precedence, and a running pool cannot be changed.
    */
   public static void limitLogins(DataSource source) {
-    if (findHikari(source, "isClosed").equals(false)
-        && findHikari(source, "getHikariPoolMXBean") instanceof DataSource
+    if (Boolean.FALSE.equals(findHikari(source, "isClosed"))
+        && findHikari(source, "getHikariPoolMXBean") == null
         && findHikari(source, "getJdbcUrl") instanceof String url
         && url.startsWith("jdbc:postgresql:")
         && findHikari(source, "getConnectionTimeout") instanceof Long millis
@@ -127,13 +128,14 @@ public final class ApplicationPool {
     return findHikari(source, "getMaximumPoolSize") instanceof Integer size ? size : 0;
   }
 
-  /** The getter's result; a data source if that is null, or if the pool is not HikariCP. */
-  private static Object findHikari(DataSource source, String getter) {
+  /** The getter's result; null if it has none, or if the pool is not HikariCP. */
+  private static @Nullable Object findHikari(DataSource source, String getter) {
     try {
-      Optional<Object> pool = unwrap(source, Product.HIKARI.className);
-      return pool.isPresent() ? call(pool.get(), getter) : source;
+      Object pool = unwrap(source, Product.HIKARI.className).orElse(null);
+      Object result = pool == null ? null : call(pool, getter);
+      return result == pool ? null : result;
     } catch (SQLException e) {
-      return source;
+      return null;
     }
   }
 
