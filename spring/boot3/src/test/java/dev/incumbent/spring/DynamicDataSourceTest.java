@@ -13,6 +13,7 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.JdbcFence;
 import dev.incumbent.locks.Locks;
@@ -60,7 +61,7 @@ class DynamicDataSourceTest {
   void lockedMethodCommitsAllOrNothing(String product) throws Exception {
     try (Replica replica = start(product)) {
       assertThat(checks.run(transfers::plain, transfers::locked, entries::add))
-          .hasStackTraceContaining("closed");
+          .hasRootCauseInstanceOf(StaleTokenException.class);
       assertThat(problems(replica)).doesNotContain("misuse");
     }
   }
