@@ -46,7 +46,8 @@ final class ClientProblems {
 
   private static final String TASK_REJECTED =
       "A task was rejected, because the work of '%s' that started it has ended or was replaced."
-          + " If the task must outlive that work, start it in CurrentLeadership.runDetached(...).";
+          + " After a lost lease, that prevents a stale write. Only if the task must outlive that"
+          + " work, start it unfenced in CurrentLeadership.runDetached(...).";
 
   private static final String OVERDUE =
       "A request in election '%s' has waited for longer than a lease (unanswered: %s, releases among them: %s)."
