@@ -51,8 +51,10 @@ final class PackagedManualTest {
   void theQuickStartRunsInTheUnpackedTarball() throws Exception {
     unpack("tar -xzf \"$1\" --strip-components=1 -C \"$0\" && sync -f \"$0\"", Network.tarball());
     String command =
-        Files.readAllLines(root.resolve("docs/getting-started/quick-start.md")).stream()
-            .filter(line -> line.startsWith("    java -cp lib/"))
+        Files.readString(root.resolve("docs/getting-started/quick-start.md"))
+            .replace("\\\n", "")
+            .lines()
+            .filter(line -> line.startsWith("    java ") && line.contains(" -cp lib/"))
             .findFirst()
             .orElseThrow();
     Path log = root.resolve("quick-start.log");
@@ -65,7 +67,7 @@ final class PackagedManualTest {
             .start();
     try {
       Await.until(() -> !replica.isAlive() || Files.readString(log).contains("paid"));
-      assertThat(log).content().contains("paid with token 1");
+      assertThat(log).content().contains("paid with token 1").doesNotContain("restricted method");
     } finally {
       replica.destroyForcibly().waitFor();
     }
