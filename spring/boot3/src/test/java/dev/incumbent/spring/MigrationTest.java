@@ -29,7 +29,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.task.support.TaskExecutorAdapter;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
 import org.springframework.test.context.TestContextManager;
@@ -171,6 +175,18 @@ class MigrationTest {
     runJobs(new WithTestBean());
   }
 
+  @Test
+  void callsACronMethodBesideAMockedSchedulerAndExecutor() throws Exception {
+    WithMockedThreads test = new WithMockedThreads();
+    TestContextManager spring = new TestContextManager(test.getClass());
+    spring.prepareTestInstance(test);
+    try {
+      assertThat(test.nightly.run()).isTrue();
+    } finally {
+      spring.getTestContext().markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
+    }
+  }
+
   private static void runJobs(UserTests test) throws Exception {
     TestContextManager spring = new TestContextManager(test.getClass());
     spring.prepareTestInstance(test);
@@ -250,6 +266,22 @@ class MigrationTest {
 
     static Purge purge() {
       return new Purge();
+    }
+  }
+
+  @Import(NightlyOnLeader.class)
+  static class WithMockedThreads extends UserTests {
+    @MockitoBean TaskScheduler scheduler;
+    @MockitoBean TaskExecutorAdapter executor;
+    @Autowired NightlyOnLeader nightly;
+  }
+
+  @EnableScheduling
+  static class NightlyOnLeader {
+    @Scheduled(cron = "0 0 4 * * *")
+    @LeaderOnly("nightly")
+    public boolean run() {
+      return true;
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -32,6 +33,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -42,6 +44,7 @@ import org.springframework.boot.task.ThreadPoolTaskExecutorBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.core.task.support.TaskExecutorAdapter;
 import org.springframework.scheduling.TaskScheduler;
@@ -68,7 +71,8 @@ class TaskCarriersTest extends TaskFixture {
     all.put("@Async", work::async);
     all.put("@Async on a JDK pool", work::onJdkPool);
     all.put("a task's task", task -> work.async(() -> work.onJdkPool(task)));
-    for (String bean : List.of("pooled", "simple", "concurrent", "adapter")) {
+    for (String bean :
+        List.of("pooled", "simple", "concurrent", "adapter", "fork", "forkAdapter")) {
       all.put(bean, replica.bean(bean, Executor.class));
     }
     all.put("built", replica.bean(SimpleAsyncTaskExecutorBuilder.class).build());
@@ -342,6 +346,29 @@ class TaskCarriersTest extends TaskFixture {
     assertThat(ran).containsExactly(1, 2);
   }
 
+  @Test
+  void theOnlyWorkerOfAForkJoinPoolCanAwaitItsOwnTask() {
+    start(Executing.class);
+    for (String bean : List.of("fork", "forkAdapter")) {
+      var pool = replica.bean(bean, AsyncTaskExecutor.class);
+      Supplier<Future<Integer>> nested = () -> pool.submit(() -> pool.submit(() -> 7).get());
+
+      assertThat(nested.get()).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(7);
+      assertThat(work.ask(nested)).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void anAdapterReturnsTheApplicationsOwnPool() {
+    start(Executing.class);
+    Executing own = replica.bean(Executing.class);
+
+    assertThat(replica.bean("jdkTimer", ConcurrentTaskScheduler.class).getConcurrentExecutor())
+        .isSameAs(own.threads);
+    assertThat(replica.bean("fork", ConcurrentTaskExecutor.class).getConcurrentExecutor())
+        .isSameAs(own.forks);
+  }
+
   private record Ranked(int rank, Queue<Integer> ran) implements Runnable, Comparable<Ranked> {
     @Override
     public void run() {
@@ -360,6 +387,7 @@ class TaskCarriersTest extends TaskFixture {
   static class Executing implements AutoCloseable {
     final Queue<Runnable> decorated = new ConcurrentLinkedQueue<>();
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
+    private final ForkJoinPool forks = new ForkJoinPool(1);
 
     @Bean
     ThreadPoolTaskExecutor pooled(ThreadPoolTaskExecutorBuilder builder) {
@@ -416,6 +444,16 @@ class TaskCarriersTest extends TaskFixture {
     }
 
     @Bean
+    ConcurrentTaskExecutor fork() {
+      return new ConcurrentTaskExecutor(forks);
+    }
+
+    @Bean
+    TaskExecutorAdapter forkAdapter() {
+      return new TaskExecutorAdapter(forks);
+    }
+
+    @Bean
     ThreadPoolTaskScheduler timer() {
       return new ThreadPoolTaskScheduler();
     }
@@ -438,6 +476,7 @@ class TaskCarriersTest extends TaskFixture {
     @Override
     public void close() {
       threads.shutdownNow();
+      forks.shutdownNow();
     }
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.RejectedExecutionHandler;
@@ -86,7 +87,7 @@ public final class ExecutorLineage implements BeanPostProcessor, SmartInitializi
       decorate(it, SimpleAsyncTaskExecutor.class, it::setTaskDecorator, () -> it);
     } else if (bean instanceof TaskExecutorAdapter it) {
       var pool = (Executor) ReflectionUtils.getField(field(TaskExecutorAdapter.class, POOL), it);
-      adapt(it, TaskExecutorAdapter.class, it::setTaskDecorator, Objects.requireNonNull(pool));
+      adapt(it, TaskExecutorAdapter.class, it::setTaskDecorator, pool);
     } else if (bean instanceof ConcurrentTaskExecutor it && !(bean instanceof TaskScheduler)) {
       adapt(it, ConcurrentTaskExecutor.class, it::setTaskDecorator, it.getConcurrentExecutor());
     }
@@ -96,9 +97,15 @@ public final class ExecutorLineage implements BeanPostProcessor, SmartInitializi
   }
 
   /** With a decorator, an adapter bypasses its pool's {@code submit}, which a subclass may need. */
-  private static void adapt(
-      Object adapter, Class<?> type, Consumer<TaskDecorator> setter, Executor pool) {
-    if (!(pool instanceof ExecutorService)
+  private void adapt(
+      Object adapter, Class<?> type, Consumer<TaskDecorator> setter, @Nullable Executor pool) {
+    if (pool == null) {
+      return; // A test's mock.
+    }
+    if (pool.getClass() == ForkJoinPool.class) {
+      // Only its own futures keep workers that wait for each other's tasks from a deadlock.
+      SchedulerLineage.adviseTimers(adapter, SchedulerLineage.CARRY, beans);
+    } else if (!(pool instanceof ExecutorService)
         || (pool.getClass().getName().startsWith("java.") && !isOrdered(pool))) {
       decorate(adapter, type, setter, () -> pool);
     }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Supplier;
@@ -24,6 +23,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.support.AbstractAutowireCapableBeanFactory;
 import org.springframework.core.NativeDetector;
 import org.springframework.core.task.TaskDecorator;
+import org.springframework.core.task.support.TaskExecutorAdapter;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
@@ -37,7 +37,8 @@ import org.springframework.util.ReflectionUtils;
  */
 final class SchedulerLineage {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
-  private static final MethodInterceptor CARRY = SchedulerLineage::carry;
+  private static final String ADAPTED_POOL = "adaptedExecutor.concurrentExecutor";
+  static final MethodInterceptor CARRY = SchedulerLineage::carry;
 
   private SchedulerLineage() {}
 
@@ -54,14 +55,18 @@ final class SchedulerLineage {
     }
   }
 
-  static void adviseTimers(TaskScheduler scheduler, MethodInterceptor advice, BeanFactory beans) {
-    boolean isSimple = scheduler instanceof SimpleAsyncTaskScheduler;
+  /** Also accepts an adapter of a JDK pool. */
+  static void adviseTimers(Object scheduler, MethodInterceptor advice, BeanFactory beans) {
+    List<String> names =
+        switch (scheduler) {
+          case SimpleAsyncTaskScheduler _ -> List.of("triggerExecutor", "fixedDelayExecutor");
+          case TaskScheduler _ -> List.of("scheduledExecutor");
+          case TaskExecutorAdapter _ -> List.of("concurrentExecutor");
+          default -> List.of(ADAPTED_POOL);
+        };
     DirectFieldAccessor fields = new DirectFieldAccessor(scheduler);
     try {
-      for (String name :
-          isSimple
-              ? List.of("triggerExecutor", "fixedDelayExecutor")
-              : List.of("scheduledExecutor")) {
+      for (String name : names) {
         Object timer = fields.getPropertyValue(name);
         if (timer != null && !(timer instanceof Advised it && it.indexOf(advice) >= 0)) {
           ProxyFactory proxy = new ProxyFactory(timer);
@@ -72,9 +77,10 @@ final class SchedulerLineage {
           proxy.addAdvice(advice);
           Object advised = proxy.getProxy();
           fields.setPropertyValue(name, advised);
-          if (scheduler instanceof ConcurrentTaskScheduler it
-              && timer.equals(it.getConcurrentExecutor())) {
-            it.setConcurrentExecutor((ScheduledExecutorService) advised);
+          // Not with the setter, because the application may cast what the getter returns.
+          if (scheduler instanceof ConcurrentTaskScheduler
+              && timer.equals(fields.getPropertyValue(ADAPTED_POOL))) {
+            fields.setPropertyValue(ADAPTED_POOL, advised);
           }
         }
       }
