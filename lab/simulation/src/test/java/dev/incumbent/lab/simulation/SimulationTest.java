@@ -84,6 +84,15 @@ class SimulationTest {
     assertThat(run.tally().of(Exercised.FAST_FAILOVER_TIMED)).isPositive();
   }
 
+  /** The successor polls every 132 ms, and its turn lasts 125 ms. */
+  @Test
+  void namedSuccessorThatPollsTooRarelyMayMissItsTurn() {
+    SimRun run = Simulation.run(2_582_501_884L);
+
+    assertThat(run.violation()).isEmpty();
+    assertThat(run.tally().of(Exercised.HANDOVER_TIMED)).isPositive();
+  }
+
   private static SimSoak assertNoViolationIn(long seeds) {
     SimSoak soak = new SimSoak(FROM, seeds, List.of(SimKind.STEADY));
 

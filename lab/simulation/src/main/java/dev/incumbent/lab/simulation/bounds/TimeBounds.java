@@ -39,6 +39,8 @@ public final class TimeBounds {
   /** The allowance for the messages, store calls and log entries of one step. */
   private static final long SLACK_MILLIS = 40;
 
+  private static final long READ_AND_WRITE_MILLIS = 10;
+
   /** A store's client postpones the read for a notification that may be its own write's. */
   private static final long ECHO_MILLIS = 50;
 
@@ -107,7 +109,11 @@ public final class TimeBounds {
     }
     await("L-4", "the stop signal of a hand-over", noticeMillis, leader::isStopped);
     awaitRelease("L-4", leader);
-    await("L-4", "the grant to a named successor", pollMillis(), () -> leads(successor));
+    if (pollMillis() + READ_AND_WRITE_MILLIS > shape.ttlMillis() / 4) {
+      awaitSuccessor("L-4", leader, pollMillis()); // It can miss its turn.
+    } else {
+      await("L-4", "the grant to a named successor", pollMillis(), () -> leads(successor));
+    }
   }
 
   private void release() {
