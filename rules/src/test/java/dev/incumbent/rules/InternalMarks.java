@@ -15,15 +15,18 @@ final class InternalMarks {
 
   /**
    * The names of the types that are marked directly, through an enclosing type or through their
-   * package, and each marked static method's {@link java.lang.reflect.Method#toString}. A mark on
-   * another method does not count, because a subtype or a wrapper may have to implement it.
+   * package, and each marked method's {@link java.lang.reflect.Method#toString}. A method counts
+   * only if it is static or its class is final, because otherwise a subtype may have to implement
+   * it.
    */
   static Set<String> of(JavaClasses classes) {
     Stream<String> types = classes.stream().filter(InternalMarks::isMarked).map(JavaClass::getName);
     Stream<String> methods =
         classes.stream()
             .flatMap(type -> type.getMethods().stream())
-            .filter(method -> method.getModifiers().contains(JavaModifier.STATIC))
+            .filter(method ->
+                method.getModifiers().contains(JavaModifier.STATIC)
+                    || method.getOwner().getModifiers().contains(JavaModifier.FINAL))
             .filter(method -> method.isAnnotatedWith(ApiStatus.Internal.class.getName()))
             .map(method -> method.reflect().toString());
     return Stream.concat(types, methods).collect(toSet());

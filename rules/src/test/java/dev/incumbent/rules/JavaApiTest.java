@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import seeded.api.Accident;
 import seeded.api.Chosen;
 import seeded.api.Marked;
+import seeded.api.MarkedInFinalClass;
 import seeded.api.MarkedMethods;
 import seeded.api.internal.Exposed;
 import seeded.api.internal.Shared;
@@ -278,6 +279,15 @@ class JavaApiTest {
     check(List.of(MarkedMethods.class), SEEDED_MARKS, Set.of(), list, true);
 
     assertThat(Files.readString(list)).contains("must implement run()").doesNotContain("wire");
+  }
+
+  @Test
+  void doesNotRecordAMarkedMethodOfAFinalClass(@TempDir Path directory) throws Exception {
+    Path list = Files.writeString(directory.resolve("list"), unreleased(MarkedInFinalClass.class));
+
+    check(List.of(MarkedInFinalClass.class), SEEDED_MARKS, Set.of(), list, true);
+
+    assertThat(Files.readString(list)).contains("void run()").doesNotContain("wire");
   }
 
   @Test
