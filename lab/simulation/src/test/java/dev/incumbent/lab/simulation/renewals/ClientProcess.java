@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** One run of a member's process, from its start to its crash. It records what it was shown. */
 final class ClientProcess implements Surroundings {
@@ -61,6 +62,7 @@ final class ClientProcess implements Surroundings {
   private final long lock;
   private final TreeMap<String, Version> lastSeen = new TreeMap<>();
   private final TreeMap<String, Version> lastShown = new TreeMap<>();
+  private final TreeMap<String, Version> lastFollowed = new TreeMap<>();
   private final TreeMap<String, TreeSet<Long>> changeSeenNanos = new TreeMap<>();
   private long lockedNanos;
   private long lockLosses;
@@ -150,7 +152,10 @@ final class ClientProcess implements Surroundings {
 
   private void onSeen(Version version) {
     Version before = lastShown.put(version.name, version);
-    if (before != null && before.number() != version.number()) {
+    // A query can read a change that the client follows only once its own call has ended.
+    Version followed =
+        calls.isCalling(version.name) ? null : lastFollowed.put(version.name, version);
+    if (Stream.of(before, followed).anyMatch(it -> it != null && it.number() != version.number())) {
       changeSeenNanos
           .computeIfAbsent(version.name, name -> new TreeSet<>())
           .add(environment.scheduler.now());

@@ -98,6 +98,19 @@ class IdleSimulationTest {
         .isEmpty();
   }
 
+  @Test
+  void slowQueryShowsTheRecordsOwnAgeIfAnElectionHasTakenItsHeartbeatSlot() {
+    assertThat(IdleSimulation.run(Plan.of(2_642_011_319L), Optional.empty(), false).violations)
+        .isEmpty();
+  }
+
+  @Test
+  void ageCountsFromTheEndOfALateWriteThatHidARenewal() {
+    Plan plan = Plan.watching(2_642_012_626L);
+
+    assertThat(IdleSimulation.run(plan, Optional.empty(), false).violations).isEmpty();
+  }
+
   private static void assertNoViolation(
       LongFunction<Plan> plans, Optional<LastRelease> release, Predicate<Reached> required)
       throws IOException {

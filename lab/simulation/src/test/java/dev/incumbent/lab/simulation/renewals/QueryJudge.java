@@ -178,6 +178,7 @@ final class QueryJudge {
     Optional<String> slot = environment.store.at(election, asked.atNanos()).slot();
     return !rollbacks.isRecent(election)
         && slot.filter(it -> rollbacks.happenedSince(it, asked.atNanos())).isEmpty()
+        && slot.filter(it -> environment.store.get(it).hasElection()).isEmpty()
         && !rollbacks.lostRenewalSince(election, asked.atNanos() - holder.ttlNanos)
         && !environment
             .plan
