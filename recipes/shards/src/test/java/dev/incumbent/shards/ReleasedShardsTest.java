@@ -3,6 +3,7 @@ package dev.incumbent.shards;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import java.io.IOException;
@@ -90,13 +91,22 @@ class ReleasedShardsTest {
     try (FileSystem archive = FileSystems.newFileSystem(zip);
         Stream<Path> paths = Files.walk(archive.getPath("/"));
         var files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
-      var sources =
-          files.getJavaFileObjectsFromPaths(
-              paths.filter(it -> it.toString().endsWith(".java")).toList());
+      List<Path> released = paths.filter(it -> it.toString().endsWith(".java")).toList();
+      for (Path source : released) {
+        Files.writeString(source, withTodaysWiring(Files.readString(source)));
+      }
+      var sources = files.getJavaFileObjectsFromPaths(released);
       String path = System.getProperty("java.class.path");
       List<String> options = List.of("-proc:none", "-cp", path, "-d", classes.toString());
       assertThat(compiler.getTask(null, files, null, options, null, sources).call()).isTrue();
     }
+  }
+
+  /** The release calls two internal methods of the coordinator that are now in its wiring. */
+  private static String withTodaysWiring(String source) {
+    return source.replaceAll(
+        "([\\w.]+\\.coordinator\\(\\))\\.(reportProblems|minPollInterval)",
+        CoordinatorWiring.class.getName() + ".of($1).$2");
   }
 
   /** Takes this package from the release, and everything else from today. */
