@@ -154,7 +154,8 @@ class FrameAccessTest {
                 List.of(foreign.certificate(), ca.roots().get(0)),
                 List.of()),
             ca.roots().get(0)));
-    add(ca, "no-certificate", "");
+    PemBundle empty = new PemBundle(List.of(), List.of(), List.of());
+    credentials.put("no-certificate", RawStream.tls(empty, ca.roots().get(0)));
     credentials.put("plain", SocketFactory.getDefault());
   }
 
