@@ -202,6 +202,8 @@ final class JobJointClaimTest extends JointClaimFixture {
             rejected.complete(false);
           } catch (IncumbentException e) {
             rejected.complete(true);
+          } catch (SQLException | RuntimeException e) {
+            rejected.completeExceptionally(e);
           }
         });
     old.jobs.runNow(job);
