@@ -197,6 +197,8 @@ final class JobJointClaimTest extends JointClaimFixture {
         run -> {
           started.complete(run);
           boolean unused = resumed.join();
+          // The lost lease interrupts it, and a pool then refuses to wait for a connection.
+          Thread.interrupted();
           try {
             sql(old.database, "INSERT INTO entry VALUES (-1)");
             rejected.complete(false);
