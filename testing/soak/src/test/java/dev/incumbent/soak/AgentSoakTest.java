@@ -68,6 +68,7 @@ final class AgentSoakTest {
       // Compiled code would count as live objects.
       start(soak, "node", ServerProgram.NODE.path().toString(), "--jitless", script.toString());
       Actions.awaitCandidates(client, "shared", workers.size());
+      agent.await("creates the job table, with its first job", database::hasJobTable);
       JobStore jobs = database.jobs();
       agent.await("creates the jobs", () -> jobs.list().size() == workers.size());
 

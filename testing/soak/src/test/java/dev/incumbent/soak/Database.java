@@ -63,6 +63,10 @@ final class Database implements AutoCloseable {
     return JobStore.of(source);
   }
 
+  boolean hasJobTable() {
+    return number("count(*) FROM pg_tables WHERE tablename = 'incumbent_job'") > 0;
+  }
+
   /** Closes every connection of the measured processes. */
   void disconnect() {
     jdbc.execute("SELECT pg_terminate_backend(pid)" + SUBJECTS);
