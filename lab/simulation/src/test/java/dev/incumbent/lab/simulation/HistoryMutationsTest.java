@@ -2,9 +2,15 @@ package dev.incumbent.lab.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.lab.simulation.churn.ChurnSimulation;
+import dev.incumbent.lab.simulation.churn.Swarm;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +58,34 @@ class HistoryMutationsTest {
       }
     }
     throw new AssertionError(rule + " is not violated in " + MAX_SEEDS_IF_RARE + " seeds");
+  }
+
+  /**
+   * For a fault that is too rare to search for again. Its seed was found before the store could
+   * suspend candidates, and has since drawn that feature, which changes the run.
+   */
+  @SuppressWarnings("unchecked")
+  private void assertFoundWithoutSuspensions(
+      long seed, String rule, String type, String from, String to) throws Exception {
+    try (var mutation = new SourceMutation("dev/incumbent/core/" + type, directory, from, to)) {
+      var mutated = (LongFunction<Optional<String>>) mutation.newInstance(WithoutSuspensions.class);
+
+      assertThat(mutated.apply(seed)).as("the violated rule").contains(rule);
+      assertThat(new WithoutSuspensions().apply(seed)).as("without the mutation").isEmpty();
+    }
+  }
+
+  /** Returns the rule that a seed violates if its store suspends no candidate. */
+  public static final class WithoutSuspensions implements LongFunction<Optional<String>> {
+    @Override
+    public Optional<String> apply(long seed) {
+      Swarm all = Swarm.of(seed);
+      Set<Swarm.Feature> features = new HashSet<>(all.features());
+      features.remove(Swarm.Feature.SUSPEND);
+      Swarm swarm =
+          new Swarm(all.scenario(), features, all.kinds(), all.paceMillis(), all.holdMillis());
+      return ChurnSimulation.run(swarm, Mutation.NONE, false).violation().map(it -> it.invariant());
+    }
   }
 
   private static boolean violates(SourceMutation mutation, String rule, long seed)
@@ -320,7 +354,7 @@ class HistoryMutationsTest {
   /** Fixed in 0.12.0. */
   @Test
   void detectsAnUpdateThatIsLostWithAnOrphan() throws Exception {
-    assertRarelyFound(
+    assertFoundWithoutSuspensions(
         1_006_242_231L,
         "metadata",
         "records/sync/WritePlanner",
@@ -345,7 +379,7 @@ class HistoryMutationsTest {
   /** Fixed in 0.12.0. */
   @Test
   void detectsAnUpdateThatIsDroppedAfterAnUnknownOutcome() throws Exception {
-    assertRarelyFound(
+    assertFoundWithoutSuspensions(
         3_192_826_554L,
         "metadata",
         "session/PendingRequest",
