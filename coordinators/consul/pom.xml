@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.incumbent</groupId>
     <artifactId>incumbent-parent</artifactId>
-    <version>0.13.0</version>
+    <version>0.14.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

@@ -10,7 +10,7 @@
   <description>Debezium's embedded engine on the leader, with fenced writes and offsets</description>
 
   <properties>
-    <incumbent.version>0.13.0</incumbent.version>
+    <incumbent.version>0.14.0</incumbent.version>
     <debezium.version>3.8.0.Final</debezium.version>
     <maven.compiler.release>25</maven.compiler.release>
     <maven.install.skip>true</maven.install.skip>

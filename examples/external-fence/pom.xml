@@ -17,7 +17,7 @@
   <description>A database fence under ShedLock and under Curator's leader latch</description>
 
   <properties>
-    <incumbent.version>0.13.0</incumbent.version>
+    <incumbent.version>0.14.0</incumbent.version>
     <curator.version>5.9.0</curator.version>
     <shedlock.version>7.12.0</shedlock.version>
     <java.version>25</java.version>

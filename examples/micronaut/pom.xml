@@ -18,7 +18,7 @@
   <description>A service, a transactional job and a lock, fenced through Micronaut Data</description>
 
   <properties>
-    <incumbent.version>0.13.0</incumbent.version>
+    <incumbent.version>0.14.0</incumbent.version>
     <jdk.version>25</jdk.version>
     <release.version>25</release.version>
     <exec.mainClass>dev.incumbent.examples.micronaut.Application</exec.mainClass>

@@ -6,13 +6,13 @@
   <!-- Not a module of Incumbent's build: like your application, it uses the installed artifacts. -->
   <groupId>dev.incumbent</groupId>
   <artifactId>incumbent-example-quarkus</artifactId>
-  <version>0.13.0</version>
+  <version>0.14.0</version>
 
   <name>Incumbent example: Quarkus</name>
   <description>Example of a service, a job and a lock whose Panache writes are fenced</description>
 
   <properties>
-    <incumbent.version>0.13.0</incumbent.version>
+    <incumbent.version>0.14.0</incumbent.version>
     <quarkus.version>3.34.1</quarkus.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.compiler.release>25</maven.compiler.release>

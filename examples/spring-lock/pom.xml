@@ -17,7 +17,7 @@
   <description>A Spring Boot web application that locks an order while it is paid</description>
 
   <properties>
-    <incumbent.version>0.13.0</incumbent.version>
+    <incumbent.version>0.14.0</incumbent.version>
     <java.version>25</java.version>
     <maven.install.skip>true</maven.install.skip>
   </properties>

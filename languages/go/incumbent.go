@@ -9,7 +9,7 @@ import (
 )
 
 // Version is the version of this library.
-const Version = "0.13.0"
+const Version = "0.14.0"
 
 // Client runs services and jobs through an agent. The zero value is ready to use, and it is safe
 // for concurrent use.

@@ -1660,4 +1660,4 @@ export class FakeRun extends Run {
 /** A leadership for your tests, with the controls of a FakeRun. */
 export class FakeLeadership extends FakeRun {}
 
-export const VERSION = "0.13.0";
+export const VERSION = "0.14.0";

@@ -1953,7 +1953,7 @@ def _preference(after: float | None, interval: float | None) -> Json:
 #
 # It needs only Python 3.10 or later. See docs/guides/other-languages.md.
 
-__version__ = "0.13.0"
+__version__ = "0.14.0"
 __all__ = ["Agent", "AgentError", "FakeLeadership", "FakeRun", "Leadership", "Run", "StoppedError"]
 
 # Pickles, tracebacks and recorded errors name these types without their private modules.

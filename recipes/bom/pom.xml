@@ -6,7 +6,7 @@
   <!-- Without a parent: who imports this would get the versions of everything that the build manages. -->
   <groupId>dev.incumbent</groupId>
   <artifactId>incumbent-bom</artifactId>
-  <version>0.13.0</version>
+  <version>0.14.0</version>
   <packaging>pom</packaging>
 
   <name>Incumbent BOM</name>

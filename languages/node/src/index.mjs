@@ -3,4 +3,4 @@ export { AgentError, StoppedError } from "./errors.mjs";
 export { FakeLeadership, FakeRun } from "./fakes.mjs";
 export { Leadership, Run } from "./leadership.mjs";
 
-export const VERSION = "0.13.0";
+export const VERSION = "0.14.0";

@@ -8,7 +8,7 @@ from ._errors import AgentError, StoppedError
 from ._fakes import FakeLeadership, FakeRun
 from ._leadership import Leadership, Run
 
-__version__ = "0.13.0"
+__version__ = "0.14.0"
 __all__ = ["Agent", "AgentError", "FakeLeadership", "FakeRun", "Leadership", "Run", "StoppedError"]
 
 # Pickles, tracebacks and recorded errors name these types without their private modules.

@@ -6,7 +6,7 @@
   <!-- Builds all seeded projects in one go; it is nobody's parent. -->
   <groupId>dev.incumbent</groupId>
   <artifactId>seeds</artifactId>
-  <version>0.13.0</version>
+  <version>0.14.0</version>
   <packaging>pom</packaging>
 
   <modules>

@@ -85,7 +85,7 @@ spec:
       containers:
         - name: incumbent
           # Replace this with the image that you built from the Containerfile and pushed.
-          image: localhost/incumbent:0.13.0
+          image: localhost/incumbent:0.14.0
           args: [server, --config, /etc/incumbent/config/server.yaml]
           env:
             - name: POD_NAME

@@ -16,7 +16,7 @@
   </modules>
 
   <properties>
-    <incumbent.version>0.13.0</incumbent.version>
+    <incumbent.version>0.14.0</incumbent.version>
     <quarkus.version>3.34.1</quarkus.version>
     <!-- Quarkus 3.27 calls it junit5. The tests use the deprecated QuarkusUnitTest, because 3.27 lacks its successor. -->
     <quarkus.junit>junit</quarkus.junit>

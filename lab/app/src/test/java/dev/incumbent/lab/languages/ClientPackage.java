@@ -32,7 +32,7 @@ enum ClientPackage {
               """
               "$0" -m venv --system-site-packages --without-pip .venv
               .venv/bin/python3 -m pip wheel --wheel-dir dist ./library
-              .venv/bin/python3 -m pip install dist/incumbent-0.13.0-py3-none-any.whl
+              .venv/bin/python3 -m pip install dist/incumbent-0.14.0-py3-none-any.whl
               rm -r library
               """);
       case NODE -> {
@@ -43,7 +43,7 @@ enum ClientPackage {
             """
             (cd library && npm pack)
             echo {} >package.json
-            npm install ./library/incumbent-0.13.0.tgz
+            npm install ./library/incumbent-0.14.0.tgz
             ln -s "$0/pg" "$0/mysql2" "$0/@types" "$0/@jest" node_modules
             rm -r library
             """);
@@ -55,7 +55,7 @@ enum ClientPackage {
               """
               "$0" mod init shop
               module=incumbent.invalid/incumbent
-              "$0" mod edit -require $module@v0.13.0 -replace $module=./library
+              "$0" mod edit -require $module@v0.14.0 -replace $module=./library
               "$0" mod verify
               # Programs written for 0.5.0 import "incumbent".
               cp -r library earlier
