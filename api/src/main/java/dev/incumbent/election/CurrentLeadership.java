@@ -1,8 +1,8 @@
 package dev.incumbent.election;
 
-import dev.incumbent.election.internal.LeadershipFrame;
-import dev.incumbent.election.internal.Lineage;
-import dev.incumbent.election.internal.ParallelStreams;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.Lineage;
+import dev.incumbent.election.internal.lineage.ParallelStreams;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

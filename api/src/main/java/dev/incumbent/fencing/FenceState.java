@@ -1,6 +1,6 @@
 package dev.incumbent.fencing;
 
-import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import java.time.Instant;

@@ -8,7 +8,7 @@ import dev.incumbent.core.session.ClockReading;
 import dev.incumbent.core.session.RenewedLease;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
-import dev.incumbent.election.internal.StartedTasks;
+import dev.incumbent.election.internal.lineage.StartedTasks;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;

@@ -40,13 +40,13 @@ final class DeterminismRules {
           // A user's thread has it: nothing in core asks.
           "dev.incumbent.election.CurrentLeadership",
           // The thread-local behind that class.
-          "dev.incumbent.election.internal.LeadershipFrame",
+          "dev.incumbent.election.internal.lineage.LeadershipFrame",
           // What a user's task remembers, and the wait for it: nothing in core has tasks.
-          "dev.incumbent.election.internal.Lineage",
-          "dev.incumbent.election.internal.StartedTasks",
-          "dev.incumbent.election.internal.Submission",
-          "dev.incumbent.election.internal.FenceOptOut",
-          "dev.incumbent.election.internal.ParallelStreams",
+          "dev.incumbent.election.internal.lineage.Lineage",
+          "dev.incumbent.election.internal.lineage.StartedTasks",
+          "dev.incumbent.election.internal.lineage.Submission",
+          "dev.incumbent.election.internal.lineage.FenceOptOut",
+          "dev.incumbent.election.internal.lineage.ParallelStreams",
           // It reads another library's thread-local for locks and fences: nothing in core asks.
           "dev.incumbent.fencing.internal.DsTransactions",
           // The JDBC fence reports to a job's runner through them: nothing in core does.

@@ -58,7 +58,7 @@ final class SharedPoolRules {
 
   /** It asks whether the application's streams have left the common pool, and submits nothing. */
   private static final String POOL_WATCHER =
-      "dev.incumbent.election.internal.ParallelStreams$RunningWork";
+      "dev.incumbent.election.internal.lineage.ParallelStreams$RunningWork";
 
   private SharedPoolRules() {}
 

@@ -1,5 +1,6 @@
 package dev.incumbent.election.internal;
 
+import dev.incumbent.election.internal.lineage.StartedTasks;
 import dev.incumbent.election.StopSignal;
 import java.util.function.Consumer;
 

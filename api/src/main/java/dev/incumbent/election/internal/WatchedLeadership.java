@@ -1,5 +1,6 @@
 package dev.incumbent.election.internal;
 
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;

@@ -1,6 +1,6 @@
 package dev.incumbent.fencing.internal;
 
-import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.fencing.GrantId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -4,7 +4,7 @@ import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.ElectionKind;
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.Fence;

@@ -10,7 +10,7 @@ import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
 import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.FencedLeadership;
-import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.election.internal.WatchedLeadership;
 import dev.incumbent.fencing.Fence;

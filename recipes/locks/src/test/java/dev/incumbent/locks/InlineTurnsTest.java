@@ -11,7 +11,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.election.internal.InlineTask;
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.GrantId;

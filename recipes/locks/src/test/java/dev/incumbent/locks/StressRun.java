@@ -10,7 +10,7 @@ import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.UnavailableException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;

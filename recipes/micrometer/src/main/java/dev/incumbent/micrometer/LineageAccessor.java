@@ -1,6 +1,6 @@
 package dev.incumbent.micrometer;
 
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import io.micrometer.context.ThreadLocalAccessor;
 import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;

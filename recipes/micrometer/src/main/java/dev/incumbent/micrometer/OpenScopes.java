@@ -1,6 +1,6 @@
 package dev.incumbent.micrometer;
 
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package dev.incumbent.micrometer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.test.TestCoordinator;
 import java.net.URLClassLoader;
 import java.nio.file.Files;

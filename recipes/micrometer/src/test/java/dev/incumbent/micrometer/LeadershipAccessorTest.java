@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.LeadershipFrame;
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.test.TestCoordinator;
 import io.micrometer.context.ContextRegistry;
 import java.time.Duration;

@@ -20,7 +20,7 @@ import dev.incumbent.election.Observation;
 import dev.incumbent.election.Read;
 import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.FencedLeadership;
-import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import java.lang.System.Logger.Level;

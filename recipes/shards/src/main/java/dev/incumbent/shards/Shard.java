@@ -4,7 +4,7 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.election.internal.ElectionKind.ShardName;
-import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -9,7 +9,7 @@ import dev.incumbent.election.Names;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.internal.CoordinatorWiring;
-import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;

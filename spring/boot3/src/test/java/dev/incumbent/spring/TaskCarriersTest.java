@@ -7,7 +7,7 @@ import dev.incumbent.LeadOptions;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.FencedLeadership;
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.testing.Await;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.incumbent.fence.jdbc;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.TokenSpace;

@@ -11,7 +11,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;

@@ -5,7 +5,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.internal.FencedLeadership;
-import dev.incumbent.election.internal.StartedTasks;
+import dev.incumbent.election.internal.lineage.StartedTasks;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;

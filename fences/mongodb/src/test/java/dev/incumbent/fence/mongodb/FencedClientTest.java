@@ -23,7 +23,7 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;

@@ -1,7 +1,7 @@
 package dev.incumbent.internal.leader;
 
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.election.internal.WatchedLeadership;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.internal.Misuses;

@@ -2,7 +2,7 @@ package dev.incumbent.internal.leader;
 
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import java.util.List;
 import java.util.Optional;
 

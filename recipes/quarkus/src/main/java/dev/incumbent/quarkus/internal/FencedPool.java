@@ -1,7 +1,7 @@
 package dev.incumbent.quarkus.internal;
 
 import dev.incumbent.election.CurrentLeadership;
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.transaction.TransactionIntegration;
 import io.quarkus.arc.ClientProxy;

@@ -5,7 +5,7 @@ import static dev.incumbent.quarkus.internal.AnnotatedMethods.notRun;
 
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.ElectionKind;
-import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.internal.leader.LeaderCall;
 import dev.incumbent.internal.leader.LeaderOnlyMethod;
 import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;

@@ -2,8 +2,8 @@ package dev.incumbent.quarkus.internal;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.Lineage;
-import dev.incumbent.election.internal.Submission;
+import dev.incumbent.election.internal.lineage.Lineage;
+import dev.incumbent.election.internal.lineage.Submission;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.microprofile.context.spi.ThreadContextProvider;

@@ -2,7 +2,7 @@ package dev.incumbent.spring.internal.components;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.spring.internal.Libraries;
 import dev.incumbent.spring.internal.jpa.CallerTransaction;
 import java.lang.reflect.Method;

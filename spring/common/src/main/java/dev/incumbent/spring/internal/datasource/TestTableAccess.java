@@ -1,7 +1,7 @@
 package dev.incumbent.spring.internal.datasource;
 
 import dev.incumbent.election.CurrentLeadership;
-import dev.incumbent.election.internal.FenceOptOut;
+import dev.incumbent.election.internal.lineage.FenceOptOut;
 import dev.incumbent.fence.jdbc.ProtectedTable;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;

@@ -1,7 +1,7 @@
 package dev.incumbent.spring.internal.shards;
 
 import dev.incumbent.election.internal.ElectionKind;
-import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.internal.Misuses;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.PerShard;

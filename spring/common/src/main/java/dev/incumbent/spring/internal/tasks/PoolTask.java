@@ -1,7 +1,7 @@
 package dev.incumbent.spring.internal.tasks;
 
-import dev.incumbent.election.internal.Lineage;
-import dev.incumbent.election.internal.Submission;
+import dev.incumbent.election.internal.lineage.Lineage;
+import dev.incumbent.election.internal.lineage.Submission;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionHandler;

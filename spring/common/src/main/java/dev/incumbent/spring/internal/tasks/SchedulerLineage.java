@@ -1,7 +1,7 @@
 package dev.incumbent.spring.internal.tasks;
 
-import dev.incumbent.election.internal.Lineage;
-import dev.incumbent.election.internal.Submission;
+import dev.incumbent.election.internal.lineage.Lineage;
+import dev.incumbent.election.internal.lineage.Submission;
 import dev.incumbent.internal.Misuses;
 import dev.incumbent.spring.LeaderOnly;
 import java.lang.System.Logger;

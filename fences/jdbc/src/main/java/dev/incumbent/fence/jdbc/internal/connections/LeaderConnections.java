@@ -3,7 +3,7 @@ package dev.incumbent.fence.jdbc.internal.connections;
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.threads.internal.Daemon;

@@ -1,6 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
-import dev.incumbent.election.internal.FenceOptOut;
+import dev.incumbent.election.internal.lineage.FenceOptOut;
 import dev.incumbent.fencing.internal.SqlCommands;
 import dev.incumbent.fencing.internal.StatementObservers;
 import dev.incumbent.fencing.internal.StatementObservers.CommitObserver;

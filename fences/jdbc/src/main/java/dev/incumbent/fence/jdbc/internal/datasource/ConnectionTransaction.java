@@ -1,8 +1,8 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
-import dev.incumbent.election.internal.Lineage;
-import dev.incumbent.election.internal.ParallelStreams;
+import dev.incumbent.election.internal.lineage.Lineage;
+import dev.incumbent.election.internal.lineage.ParallelStreams;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.ElectionRows;

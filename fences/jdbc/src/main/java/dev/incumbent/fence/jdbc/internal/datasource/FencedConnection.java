@@ -1,8 +1,8 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.FenceOptOut;
-import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.FenceOptOut;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.RejectedException;

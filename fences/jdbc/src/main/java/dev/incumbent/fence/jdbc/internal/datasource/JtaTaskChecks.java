@@ -1,6 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fence.jdbc.ElectionRows;
 import dev.incumbent.fence.jdbc.internal.connections.ConnectionLoan;
 import dev.incumbent.fence.jdbc.internal.connections.JtaSuspension;

@@ -1,6 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
-import dev.incumbent.election.internal.FenceOptOut;
+import dev.incumbent.election.internal.lineage.FenceOptOut;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.ElectionRows;
 import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;

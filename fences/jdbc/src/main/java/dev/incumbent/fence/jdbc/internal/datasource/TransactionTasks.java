@@ -2,7 +2,7 @@ package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.ElectionRows;
 import dev.incumbent.fence.jdbc.internal.datasource.ConnectionTransaction.Demarcation;

@@ -1,7 +1,8 @@
-package dev.incumbent.election.internal;
+package dev.incumbent.election.internal.lineage;
 
+import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.ParallelStreams.Guess;
+import dev.incumbent.election.internal.lineage.ParallelStreams.Guess;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;

@@ -1,4 +1,4 @@
-package dev.incumbent.election.internal;
+package dev.incumbent.election.internal.lineage;
 
 import dev.incumbent.fencing.GrantId;
 import java.util.HashMap;

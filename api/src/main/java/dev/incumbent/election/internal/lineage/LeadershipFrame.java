@@ -1,5 +1,6 @@
-package dev.incumbent.election.internal;
+package dev.incumbent.election.internal.lineage;
 
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.LeadershipLostException;

@@ -1,4 +1,4 @@
-package dev.incumbent.election.internal;
+package dev.incumbent.election.internal.lineage;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
