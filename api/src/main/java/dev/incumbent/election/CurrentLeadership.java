@@ -1,6 +1,7 @@
 package dev.incumbent.election;
 
 import dev.incumbent.election.internal.lineage.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipScope;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.election.internal.lineage.ParallelStreams;
 import java.util.List;
@@ -51,14 +52,7 @@ public final class CurrentLeadership {
    */
   public static <T extends @Nullable Object> T call(Leadership leadership, Callable<T> work)
       throws Exception {
-    LeadershipFrame before = LeadershipFrame.innermost();
-    LeadershipFrame.set(new LeadershipFrame(leadership, false, before));
-    Lineage.Scope lineage = Lineage.entering(List.of(leadership));
-    try (lineage) {
-      return ParallelStreams.runMarked(work::call);
-    } finally {
-      LeadershipFrame.set(before);
-    }
+    return LeadershipScope.run(LeadershipFrame.innermost(), List.of(leadership), work::call);
   }
 
   /**

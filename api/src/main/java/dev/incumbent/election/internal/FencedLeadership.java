@@ -1,7 +1,7 @@
 package dev.incumbent.election.internal;
 
-import dev.incumbent.election.internal.lineage.StartedTasks;
 import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.internal.lineage.StartedTasks;
 import java.util.function.Consumer;
 
 /** What locks and fences need from a leadership: its candidacy's fences, and its stop requests. */

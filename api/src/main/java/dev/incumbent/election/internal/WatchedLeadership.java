@@ -1,9 +1,9 @@
 package dev.incumbent.election.internal;
 
-import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.spi.ForwardingLeadership;
 import java.time.Duration;
@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One call's view of a leadership, which shows whether that call has read a set stop signal. Work
@@ -33,15 +34,24 @@ public final class WatchedLeadership extends ForwardingLeadership {
     return leadership instanceof WatchedLeadership view ? unwatched(view.granted) : leadership;
   }
 
-  /** Returns a view of a lock if the thread's work is watched, because it copies that signal. */
-  public static Leadership inner(Leadership lock) {
-    return watched().findAny().isPresent() ? new WatchedLeadership(lock) : lock;
+  /** The body of a lock, which throws only {@code E}. */
+  public interface Inner<T extends @Nullable Object, E extends Exception> {
+    T run(Leadership lock) throws E;
   }
 
-  /** After the body of {@link #inner}: a stop that it has seen counts for the work around it. */
-  public static void leaveInner(Leadership lock) {
-    if (lock instanceof WatchedLeadership view && view.hasSeenStop()) {
-      watched().forEach(it -> it.stopSignal().cause());
+  /**
+   * Runs a lock's body. If the thread's work is watched, the body gets a view of the lock, which
+   * copies that work's signal: a stop that the body has seen counts for the work around it.
+   */
+  public static <T extends @Nullable Object, E extends Exception> T runInner(
+      Leadership lock, Inner<T, E> body) throws E {
+    Leadership inner = watched().findAny().isPresent() ? new WatchedLeadership(lock) : lock;
+    try {
+      return body.run(inner);
+    } finally {
+      if (inner instanceof WatchedLeadership view && view.hasSeenStop()) {
+        watched().forEach(it -> it.stopSignal().cause());
+      }
     }
   }
 

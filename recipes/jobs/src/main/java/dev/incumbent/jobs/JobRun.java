@@ -4,8 +4,9 @@ import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.StopSignal;
-import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.election.internal.WatchedLeadership;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipScope;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
@@ -155,13 +156,10 @@ public final class JobRun {
             .filter(it -> it.grant().equals(leadership.grant()))
             .isPresent();
     Callable<Boolean> write =
-        () -> {
-          if (isOwn && caller != null && caller.isLock()) {
-            // The transaction began under the job's lock, and checks both.
-            LeadershipFrame.set(caller);
-          }
-          return access.table(connection).complete(connection, record, succeeded);
-        };
+        () ->
+            LeadershipScope.keepingLock(
+                isOwn ? caller : null,
+                () -> access.table(connection).complete(connection, record, succeeded));
     try {
       return CurrentLeadership.call(leadership, () -> FencedDataSource.withFence(write));
     } catch (SQLException | RuntimeException e) {

@@ -4,11 +4,11 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.internal.CoordinatorWiring;
-import dev.incumbent.election.internal.lineage.LeadershipFrame;
-import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.election.internal.LockNames;
-import dev.incumbent.election.internal.lineage.ParallelStreams;
 import dev.incumbent.election.internal.WatchedLeadership;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipScope;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.RejectedException;
@@ -110,14 +110,9 @@ final class LockCall {
         frame = new LeadershipFrame(lock, false, frame);
       }
     }
-    Leadership last = WatchedLeadership.inner(locks.get(locks.size() - 1));
-    LeadershipFrame.set(frame);
-    try {
-      return body.run(last);
-    } finally {
-      LeadershipFrame.set(before);
-      WatchedLeadership.leaveInner(last);
-    }
+    LeadershipFrame innermost = frame;
+    return WatchedLeadership.runInner(
+        locks.getLast(), lock -> LeadershipScope.resume(innermost, () -> body.run(lock)));
   }
 
   /** A nested {@code runBlocking} also runs the coroutines of the one outside the lock. */
@@ -216,25 +211,26 @@ final class LockCall {
 
   private <T extends @Nullable Object, E extends Exception> T runBody(LockBody<T, E> body)
       throws E {
-    LeadershipFrame before = LeadershipFrame.innermost();
-    LeadershipFrame frame = checkedOuter(before);
-    for (LockQueue.Hold hold : holds.subList(0, holds.size() - 1)) {
-      frame = new LeadershipFrame(hold.leadership(), false, frame);
-    }
-    Leadership lock = WatchedLeadership.inner(holds.get(holds.size() - 1).leadership());
-    frame = new LeadershipFrame(lock, false, frame);
+    LeadershipFrame checked = checkedOuter(LeadershipFrame.innermost());
+    List<Leadership> locks = holds.stream().map(LockQueue.Hold::leadership).toList();
     Duration waited = since(startNanos);
-    lock.annotateEnd(LockNames.endNote(waited.toMillis(), config.timeouts().getAndSet(0)));
+    locks
+        .getLast()
+        .annotateEnd(LockNames.endNote(waited.toMillis(), config.timeouts().getAndSet(0)));
     tell(it -> it.acquired(config.name(), waited));
     long heldNanos = System.nanoTime();
-    LeadershipFrame.set(frame);
     RUNNING.set(this);
     boolean expired = false;
     T result;
-    Lineage.Scope lineage =
-        Lineage.entering(holds.stream().map(LockQueue.Hold::leadership).toList());
-    try (lineage) {
-      result = ParallelStreams.runMarked(() -> advised(body).run(lock));
+    try {
+      result =
+          WatchedLeadership.runInner(
+              locks.getLast(),
+              lock -> {
+                List<Leadership> entered = new ArrayList<>(locks);
+                entered.set(locks.size() - 1, lock);
+                return LeadershipScope.run(checked, entered, () -> advised(body).run(lock));
+              });
       expired = isExpired();
     } catch (Throwable failure) {
       expired = isExpired();
@@ -245,10 +241,8 @@ final class LockCall {
       throw failure;
     } finally {
       RUNNING.set(outer);
-      LeadershipFrame.set(before);
-      WatchedLeadership.leaveInner(lock);
       if (!expired) {
-        holds.forEach(it -> Lineage.detach(it.leadership()));
+        locks.forEach(Lineage::detach);
       }
       boolean wasExpired = expired;
       tell(it -> it.released(config.name(), since(heldNanos), wasExpired));

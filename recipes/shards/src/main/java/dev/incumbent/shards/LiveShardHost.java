@@ -20,7 +20,7 @@ import dev.incumbent.election.Observation;
 import dev.incumbent.election.Read;
 import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.FencedLeadership;
-import dev.incumbent.election.internal.lineage.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipScope;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import java.lang.System.Logger.Level;
@@ -138,9 +138,7 @@ final class LiveShardHost implements ShardHost {
           "This coordinator's client cannot run onClose after the last call. Use a built-in one.");
     }
     held.afterLastCall(() -> {
-      LeadershipFrame.set(new LeadershipFrame(leadership, false, null));
-      var _ = action.get();
-      LeadershipFrame.set(null);
+      var _ = LeadershipScope.run(null, List.of(leadership), action::get);
     });
   }
 

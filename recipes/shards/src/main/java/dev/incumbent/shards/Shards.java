@@ -10,6 +10,7 @@ import dev.incumbent.election.Observation;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.lineage.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipScope;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
@@ -175,11 +176,7 @@ public final class Shards implements AutoCloseable {
     try {
       return leadership.call(() -> {
         begun.set(true);
-        if (current.isPresent() && caller != null && caller.isLock()) {
-          // The lock inside this shard stays innermost, as its open transaction requires.
-          LeadershipFrame.set(caller);
-        }
-        return work.call();
+        return LeadershipScope.keepingLock(current.isPresent() ? caller : null, work::call);
       });
     } catch (LeadershipLostException e) {
       if (begun.get()) {

@@ -1,7 +1,7 @@
 package dev.incumbent.election.internal.lineage;
 
-import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.election.internal.lineage.ParallelStreams.Guess;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;

@@ -2,6 +2,7 @@ package dev.incumbent.election.internal.lineage;
 
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.internal.lineage.LeadershipScope.Body;
 import dev.incumbent.spi.ForwardingLeadership;
 import dev.incumbent.spi.internal.Causes;
 import dev.incumbent.threads.internal.Daemon;
@@ -43,11 +44,6 @@ public final class ParallelStreams {
 
   private static final Set<RunningWork> ALL = ConcurrentHashMap.newKeySet();
   private static final ThreadLocal<@Nullable RunningWork> INNERMOST = new ThreadLocal<>();
-
-  /** Work that throws only {@code E}. */
-  public interface Body<T extends @Nullable Object, E extends Exception> {
-    T run() throws E;
-  }
 
   private ParallelStreams() {}
 

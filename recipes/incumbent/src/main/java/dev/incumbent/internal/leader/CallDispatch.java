@@ -1,8 +1,9 @@
 package dev.incumbent.internal.leader;
 
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.election.internal.WatchedLeadership;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipScope;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.internal.Misuses;
 import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
@@ -79,13 +80,7 @@ record CallDispatch(
     LeadershipFrame caller = LeadershipFrame.innermost();
     try {
       // Counts the call, which can be on another thread than the job that started it.
-      return leadership.call(() -> {
-        if (caller != null && caller.isLock()) {
-          // A lock stays innermost, as its open transaction requires.
-          LeadershipFrame.set(caller);
-        }
-        return call.proceed();
-      });
+      return leadership.call(() -> LeadershipScope.keepingLock(caller, call::proceed));
     } catch (LeadershipLostException e) {
       if (call.hasBegun()) {
         throw e;
