@@ -121,7 +121,7 @@ public final class SeededMutation {
     try {
       method.invoke(constructor.newInstance());
       return true;
-    } catch (InvocationTargetException e) {
+    } catch (InvocationTargetException _) {
       return false;
     }
   }
@@ -141,7 +141,7 @@ public final class SeededMutation {
       return new SimpleJavaFileObject(URI.create("mem:///" + name), kind) {
         @Override
         public OutputStream openOutputStream() {
-          return classes.computeIfAbsent(name, n -> new ByteArrayOutputStream());
+          return classes.computeIfAbsent(name, _ -> new ByteArrayOutputStream());
         }
       };
     }

@@ -217,7 +217,7 @@ public abstract class CompareAndSetFence implements ManagedFence {
           Long.parseLong(fields.group(1)),
           grant,
           grant.isEmpty() ? Optional.empty() : changedAt);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw foreign();
     }
   }

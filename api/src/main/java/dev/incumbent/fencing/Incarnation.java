@@ -41,7 +41,7 @@ public record Incarnation(
       return Optional.of(
           new Incarnation(
               parts[0], Long.parseLong(parts[1]), Long.parseLong(parts[2]), parts[3], pod));
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       return Optional.empty();
     }
   }

@@ -96,11 +96,11 @@ public final class Secrets {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(Path.of(file))) {
       bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       throw unusable(variable, "does not exist");
-    } catch (AccessDeniedException e) {
+    } catch (AccessDeniedException _) {
       throw unusable(variable, "is not readable by this user");
-    } catch (IOException | InvalidPathException e) {
+    } catch (IOException | InvalidPathException _) {
       // Without the cause: the variable may hold the password itself instead of a path.
       throw unusable(variable, "cannot be read");
     }

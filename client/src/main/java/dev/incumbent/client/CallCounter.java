@@ -42,7 +42,7 @@ final class CallCounter {
       while (count > 0) {
         try {
           wait();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           interrupted = true;
         }
       }

@@ -157,7 +157,7 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable, InlineTask.Inl
     Objects.requireNonNull(successor, "successor");
     return calls
         .change(call -> new ClientEvent.HandOver(call, resources.id(), successor, delay.toNanos()))
-        .thenAccept(noted -> {});
+        .thenAccept(_ -> {});
   }
 
   @Override
@@ -171,7 +171,7 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable, InlineTask.Inl
         .read(call -> new ClientEvent.Ask(call, query, false, Optional.empty()))
         .thenApply(answer -> ReplyMapping.page(answer).elections().stream().findFirst())
         // After the stop signal, a hand-over could end the next leadership instead.
-        .thenApply(read -> read.filter(it -> held.get().stopSignal().cause().isEmpty()))
+        .thenApply(read -> read.filter(_ -> held.get().stopSignal().cause().isEmpty()))
         .thenApply(read -> Successors.require(read.orElseThrow(NOT_LEADING::toException).view()))
         .thenCompose(this::handOver);
   }
@@ -203,7 +203,7 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable, InlineTask.Inl
   private CompletionStage<Void> update(Bytes metadata) {
     return calls
         .change(call -> new ClientEvent.UpdateMetadata(call, resources.id(), metadata))
-        .thenAccept(done -> {});
+        .thenAccept(_ -> {});
   }
 
   @Override

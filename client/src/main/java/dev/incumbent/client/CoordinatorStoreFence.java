@@ -110,7 +110,7 @@ final class CoordinatorStoreFence implements Fence {
   private static <T> T await(Claim claim, CompletableFuture<T> answer) throws InterruptedException {
     try {
       return answer.get(claim.remaining().get().toNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       throw lost(claim, "ran out of time before the coordinator replied").toException();
     } catch (ExecutionException e) {
       if (e.getCause() instanceof IncumbentException refused) {

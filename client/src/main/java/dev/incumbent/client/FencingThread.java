@@ -70,7 +70,7 @@ final class FencingThread {
         return Optional.empty();
       } catch (ExecutionException e) {
         return Optional.of(String.valueOf(e.getCause()));
-      } catch (TimeoutException e) {
+      } catch (TimeoutException _) {
         if (left == 0) {
           thread.interrupt();
           return Optional.of("it did not finish within " + step.timeout().toMillis() + " ms");

@@ -54,7 +54,7 @@ final class LatestValueNotifier<T> {
       while (running && !isOwnThread()) {
         wait();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

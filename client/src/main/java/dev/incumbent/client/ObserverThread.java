@@ -116,7 +116,7 @@ final class ObserverThread implements Observation {
       while (calling) {
         wait();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

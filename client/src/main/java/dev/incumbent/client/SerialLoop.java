@@ -117,7 +117,7 @@ public final class SerialLoop<E> {
     try {
       takeTurns();
       wanted = handler.isOver() || dueNanos() - lookAtNanos < 0;
-    } catch (OutOfMemoryError e) {
+    } catch (OutOfMemoryError _) {
       wanted = true;
     } finally {
       turns.unlock();

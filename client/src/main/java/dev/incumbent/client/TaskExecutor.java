@@ -34,7 +34,7 @@ final class TaskExecutor {
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
   private final AtomicInteger idle = new AtomicInteger();
   private final AtomicBoolean starting = new AtomicBoolean();
-  private volatile Consumer<OutOfMemoryError> onOutOfMemory = error -> {};
+  private volatile Consumer<OutOfMemoryError> onOutOfMemory = _ -> {};
 
   TaskExecutor() {
     this(Thread::start);
@@ -105,7 +105,7 @@ final class TaskExecutor {
     idle.incrementAndGet();
     try {
       return unclaimed.tryAcquire(IDLE_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       return false;
     } finally {
       idle.decrementAndGet();

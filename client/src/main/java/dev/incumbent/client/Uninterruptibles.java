@@ -20,7 +20,7 @@ final class Uninterruptibles {
   static void quietly(Wait wait) {
     try {
       wait.await();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

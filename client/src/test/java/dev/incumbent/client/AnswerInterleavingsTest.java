@@ -62,7 +62,7 @@ class AnswerInterleavingsTest {
     public void giveUp() {
       try {
         answer.get(0, TimeUnit.NANOSECONDS);
-      } catch (TimeoutException | ExecutionException | InterruptedException e) {
+      } catch (TimeoutException | ExecutionException | InterruptedException _) {
         // It has given up.
       }
     }

@@ -51,7 +51,7 @@ class CallFutureTest {
 
   @Test
   void c2_completesOnTheCallbackExecutorIfNoThreadWaits() {
-    CompletableFuture<Thread> ran = answer.thenApply(value -> Thread.currentThread());
+    CompletableFuture<Thread> ran = answer.thenApply(_ -> Thread.currentThread());
 
     answer.answered("four");
 
@@ -88,7 +88,7 @@ class CallFutureTest {
   void completionByTheUserWakesTheWaitingThread() throws Exception {
     CompletableFuture<Object> joined = waiter();
 
-    var unused = answer.orTimeout(1, TimeUnit.MILLISECONDS);
+    var _ = answer.orTimeout(1, TimeUnit.MILLISECONDS);
 
     assertThat(Await.answer(joined))
         .isInstanceOfSatisfying(

@@ -54,11 +54,11 @@ class CallsInterleavingsTest {
   }
 
   private static final class Shipped implements Asked {
-    private final PendingCalls calls = new PendingCalls(Runnable::run, event -> {});
+    private final PendingCalls calls = new PendingCalls(Runnable::run, _ -> {});
 
     @Override
     public CompletableFuture<?> change() {
-      return calls.change(call -> new ClientEvent.Started());
+      return calls.change(_ -> new ClientEvent.Started());
     }
 
     @Override

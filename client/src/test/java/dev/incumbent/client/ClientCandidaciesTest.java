@@ -24,14 +24,14 @@ final class ClientCandidaciesTest {
   private boolean hasHeap = true;
   private final ClientCandidacies.Common common =
       ClientCandidacies.Common.of(
-          new LeadObstacles(Duration.ofMinutes(1), why -> {}), Clocks.ofSystem());
+          new LeadObstacles(Duration.ofMinutes(1), _ -> {}), Clocks.ofSystem());
   private final ClientCandidacies candidacies =
       new ClientCandidacies(
           1,
           new SlowCallbacks(),
-          new PendingCalls(this::runCallback, event -> {}),
+          new PendingCalls(this::runCallback, _ -> {}),
           Clocks.ofSystem(),
-          event -> {},
+          _ -> {},
           common);
 
   private void runCallback(Runnable callback) {
@@ -48,9 +48,9 @@ final class ClientCandidaciesTest {
 
   @Test
   void l10_abortCompletesCandidaciesIfMemoryRanOutWhileOneFinished() {
-    ClientCandidacy closed = candidacies.add(CONFIG, leadership -> {});
+    ClientCandidacy closed = candidacies.add(CONFIG, _ -> {});
     closed.closeAsync();
-    ClientCandidacy successor = candidacies.add(CONFIG, leadership -> {});
+    ClientCandidacy successor = candidacies.add(CONFIG, _ -> {});
     CompletableFuture<Optional<EndReason>> first = closed.finished().toCompletableFuture();
     CompletableFuture<Optional<EndReason>> second = successor.finished().toCompletableFuture();
     var end = new ClientAction.Finished(closed.resources().id(), RESIGNED, Optional.empty());

@@ -19,7 +19,7 @@ final class ClientCandidacyTest {
   private final List<Runnable> callbacks = new ArrayList<>();
   private final ClientCandidacy candidacy =
       new ClientCandidacy(
-          "place", null, Optional.empty(), new PendingCalls(callbacks::add, event -> {}));
+          "place", null, Optional.empty(), new PendingCalls(callbacks::add, _ -> {}));
 
   @Test
   void s5_isFinishedBeforeTheCallbackThreadHasRun() {
@@ -50,8 +50,7 @@ final class ClientCandidacyTest {
           callbacks.add(callback);
         };
     var starved =
-        new ClientCandidacy(
-            "place", null, Optional.empty(), new PendingCalls(executor, event -> {}));
+        new ClientCandidacy("place", null, Optional.empty(), new PendingCalls(executor, _ -> {}));
     CompletableFuture<Optional<EndReason>> earlier = starved.finished().toCompletableFuture();
     var end = new ClientAction.Finished(1, RESIGNED, Optional.empty());
 

@@ -14,7 +14,7 @@ final class ClientWarmUpTest {
   private final ClientWarmUp warmUp =
       new ClientWarmUp(
           new TaskExecutor(),
-          new LeadObstacles(Duration.ofMinutes(1), why -> {}),
+          new LeadObstacles(Duration.ofMinutes(1), _ -> {}),
           new Clocks(() -> nowNanos, () -> 0));
 
   private final class CountingFence implements Fence {

@@ -85,7 +85,7 @@ final class DaemonPoolTest {
     pool.purge();
 
     purged.countDown();
-    threads.get(0).join();
+    threads.getFirst().join();
     pool.shutdownNow();
     assertThat(threads).hasSize(1);
   }

@@ -39,7 +39,7 @@ class DaemonTest {
           throw new OutOfMemoryError("injected");
         };
 
-    var unused = timer.scheduleWithFixedDelay(task, 0, 1, TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleWithFixedDelay(task, 0, 1, TimeUnit.MILLISECONDS);
 
     Await.until("it runs again", () -> runs.get() > 1);
     timer.shutdownNow();

@@ -22,22 +22,22 @@ final class HealthNotifierTest {
   void s10_logsOnlyTheCausesAfterARefusalThatIsAlreadyLogged() {
     trouble = "refused";
     health.changed(new Availability(State.UNREACHABLE, "refused", false));
-    assertThat(linesOver(30, second -> "refused")).isEmpty();
+    assertThat(linesOver(30, _ -> "refused")).isEmpty();
     health.changed(new Availability(State.UNREACHABLE, "untrusted", false));
-    assertThat(linesOver(300, second -> "untrusted"))
+    assertThat(linesOver(300, _ -> "untrusted"))
         .containsExactly("elections are unavailable: untrusted");
   }
 
   @Test
   void s10_followsAStoreThatFailsAfterItHasWorked() throws Exception {
     health.changed(new Availability(State.DEGRADED, "silent", false));
-    assertThat(linesOver(30, second -> "refused"))
+    assertThat(linesOver(30, _ -> "refused"))
         .containsExactly("elections are unavailable: silent: refused");
     var first = new CompletableFuture<String>();
     var next = new CompletableFuture<String>();
     var observation = health.observe(it -> (first.isDone() ? next : first).complete(it.why()));
     assertThat(first.get(1, TimeUnit.MINUTES)).endsWith("refused");
-    assertThat(linesOver(30, second -> "untrusted")).hasSize(1);
+    assertThat(linesOver(30, _ -> "untrusted")).hasSize(1);
     assertThat(next.get(1, TimeUnit.MINUTES)).endsWith("untrusted");
     observation.close();
   }
@@ -55,16 +55,16 @@ final class HealthNotifierTest {
     long pauseNanos = TimeUnit.MINUTES.toNanos(1);
     nanos += pauseNanos;
     health.skip(pauseNanos);
-    assertThat(linesOver(9, second -> "")).isEmpty();
-    assertThat(linesOver(2, second -> "")).hasSize(1);
+    assertThat(linesOver(9, _ -> "")).isEmpty();
+    assertThat(linesOver(2, _ -> "")).hasSize(1);
   }
 
   @Test
   void logsNothingForASlowStartOrShortOutages() {
-    assertThat(linesOver(20, second -> "")).isEmpty();
+    assertThat(linesOver(20, _ -> "")).isEmpty();
     for (State state : List.of(State.DEGRADED, State.AVAILABLE, State.DEGRADED, State.CLOSED)) {
       health.changed(new Availability(state, "why", false));
-      assertThat(linesOver(9, second -> "")).isEmpty();
+      assertThat(linesOver(9, _ -> "")).isEmpty();
       assertThat(health.isInLoggedOutage()).isFalse();
     }
   }

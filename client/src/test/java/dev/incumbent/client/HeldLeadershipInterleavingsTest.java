@@ -80,8 +80,8 @@ class HeldLeadershipInterleavingsTest {
               cell,
               CLOCKS,
               Runnable::run,
-              why -> {},
-              why -> {},
+              _ -> {},
+              _ -> {},
               new StartedTasks(Optional::empty, () -> ""));
     }
 

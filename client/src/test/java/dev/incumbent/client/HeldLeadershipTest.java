@@ -250,7 +250,7 @@ class HeldLeadershipTest {
       return seen;
     });
     seen.add(CurrentLeadership.find());
-    wrapped.get(0).run();
+    wrapped.getFirst().run();
     seen.add(CurrentLeadership.find());
 
     assertThat(seen)
@@ -261,7 +261,7 @@ class HeldLeadershipTest {
   void aWrappedTaskRunsInlineUnderATestDoubleWithoutAGrant() throws Exception {
     Class<?>[] type = {Leadership.class};
     Leadership mock =
-        (Leadership) Proxy.newProxyInstance(type[0].getClassLoader(), type, (it, m, args) -> null);
+        (Leadership) Proxy.newProxyInstance(type[0].getClassLoader(), type, (_, _, _) -> null);
 
     Optional<Leadership> seen =
         CurrentLeadership.call(

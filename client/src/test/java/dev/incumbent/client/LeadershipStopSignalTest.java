@@ -14,7 +14,7 @@ final class LeadershipStopSignalTest {
   void deliveryWaitsForACallbackThatAReaderHasStarted() {
     var signal = new LeadershipStopSignal(() -> 0, task -> new Thread(task).start());
     Semaphore gate = new Semaphore(0);
-    var unused = signal.asStage().thenRun(gate::acquireUninterruptibly);
+    var _ = signal.asStage().thenRun(gate::acquireUninterruptibly);
     assertThat(signal.cause()).contains(Cause.LOST);
     Await.until("the callback runs", gate::hasQueuedThreads);
 

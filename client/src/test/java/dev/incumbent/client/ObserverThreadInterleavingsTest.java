@@ -29,7 +29,7 @@ class ObserverThreadInterleavingsTest {
     private final Listening observer = new Listening();
     private final Consumer<ObserverThread> close;
     private final ObserverThread thread =
-        new ObserverThread(1, observer, id -> {}, id -> {}, new SlowCallbacks());
+        new ObserverThread(1, observer, _ -> {}, _ -> {}, new SlowCallbacks());
     private boolean calling;
 
     ClosedWhileTelling(Consumer<ObserverThread> close) {

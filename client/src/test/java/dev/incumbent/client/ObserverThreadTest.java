@@ -50,7 +50,7 @@ class ObserverThreadTest {
     entered.countDown();
     try {
       gate.await();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       told.add("interrupted");
     }
     told.add(what);

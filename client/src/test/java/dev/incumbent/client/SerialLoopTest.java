@@ -181,7 +181,7 @@ class SerialLoopTest {
     private final AtomicInteger taken = new AtomicInteger();
     private final AtomicInteger takenByReceiver = new AtomicInteger();
     private volatile Thread receiver = Thread.currentThread();
-    private volatile Consumer<ClientEvent> tell = event -> {};
+    private volatile Consumer<ClientEvent> tell = _ -> {};
 
     Transport toldTo(Consumer<ClientEvent> consumer) {
       tell = consumer;

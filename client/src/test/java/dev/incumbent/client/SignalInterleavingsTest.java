@@ -67,7 +67,7 @@ class SignalInterleavingsTest {
     private final LeadershipStopSignal signal;
 
     Shipped(long remainingNanos) {
-      signal = new LeadershipStopSignal(() -> remainingNanos, callback -> told.incrementAndGet());
+      signal = new LeadershipStopSignal(() -> remainingNanos, _ -> told.incrementAndGet());
     }
 
     @Override

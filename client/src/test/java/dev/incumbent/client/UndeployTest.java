@@ -71,7 +71,7 @@ final class UndeployTest {
               OptionalLong.empty());
       SessionClient client =
           SessionClient.start(
-              settings, Clocks.ofSystem(), new SplittableRandom(1)::nextLong, tell -> application);
+              settings, Clocks.ofSystem(), new SplittableRandom(1)::nextLong, _ -> application);
       client.campaign(
           CampaignConfig.of(new ElectionName("billing"), new CandidateName("a"))
               .fencedBy(application)

@@ -76,7 +76,7 @@ final class DenialWatch {
         coordinator
             .elections()
             .find(config.election(), Freshness.LINEARIZABLE)
-            .whenComplete((read, failure) -> {
+            .whenComplete((read, _) -> {
               if (read != null
                   && read.value().filter(it -> listsCandidate(it.view())).isPresent()
                   && isCampaigning.getAsBoolean()) {

@@ -102,7 +102,7 @@ public final class LeaderWatch implements AutoCloseable {
       holder = held.map(it -> new Leader(it.candidate(), it.token(), it.metadata()));
       session = held.map(ElectionView.Holder::session);
       promoted = held.filter(ElectionView.Holder::promoted).isPresent();
-      publish(holder.filter(it -> promoted));
+      publish(holder.filter(_ -> promoted));
     }
 
     @Override
@@ -118,7 +118,7 @@ public final class LeaderWatch implements AutoCloseable {
         case WITHDRAWN, ENDED -> holder = Optional.empty();
         case JOINED, LEFT -> {}
       }
-      publish(holder.filter(it -> promoted));
+      publish(holder.filter(_ -> promoted));
     }
 
     /** A waiting candidate can have the holder's name, or its session. */

@@ -146,7 +146,7 @@ final class IncumbentTest {
         broken.lead(
             "mail",
             preferred(9, 0),
-            leadership -> {
+            _ -> {
               tell("a");
               fail.await();
               throw new IllegalStateException("no mail server");
@@ -189,7 +189,7 @@ final class IncumbentTest {
             .elections()
             .find(new ElectionName("mail"), Freshness.LINEARIZABLE)
             .get();
-    assertThat(read.value().orElseThrow().view().history().get(0).detail())
+    assertThat(read.value().orElseThrow().view().history().getFirst().detail())
         .contains("at message 7 error: IllegalStateException: no mail server [job ");
   }
 
@@ -197,7 +197,7 @@ final class IncumbentTest {
   void onlyWorkThatReturnsByItselfAndLeavesHasFinished() throws Exception {
     Incumbent replica = replicas.add("a");
     replica.lead("once", leadership -> leadership.annotateEnd("7 rows"));
-    replica.lead("again", LeadOptions.defaults().again(Duration.ofDays(1)), leadership -> {});
+    replica.lead("again", LeadOptions.defaults().again(Duration.ofDays(1)), _ -> {});
     Candidacy service = replica.lead("service", leadership -> serve(leadership, "a"));
     next();
     service.close();
@@ -214,7 +214,7 @@ final class IncumbentTest {
     Incumbent replica = replicas.add("a");
     replica.lead(
         "mail",
-        leadership -> {
+        _ -> {
           throw new IllegalStateException("send --token Sesame https://mail/v1?key=Sesame failed");
         });
 
@@ -237,7 +237,7 @@ final class IncumbentTest {
     Incumbent replica = replicas.add("a");
     replica.lead(
         "mail",
-        leadership -> {
+        _ -> {
           tell("led");
           throw new IllegalStateException("wrapper", new Error("[job x]" + "€".repeat(500)));
         });
@@ -249,7 +249,8 @@ final class IncumbentTest {
             .elections()
             .find(new ElectionName("mail"), Freshness.LINEARIZABLE)
             .get();
-    assertThat(ServiceErrors.of(read.value().orElseThrow().view().history().get(0)).orElseThrow())
+    assertThat(
+            ServiceErrors.of(read.value().orElseThrow().view().history().getFirst()).orElseThrow())
         .matches("Error: .job x.€+…");
   }
 
@@ -262,7 +263,7 @@ final class IncumbentTest {
     Candidacy candidacy =
         replica.lead(
             "mail",
-            leadership -> {
+            _ -> {
               if (runs.incrementAndGet() == 1) {
                 throw new IllegalStateException("no mail server");
               }
@@ -286,7 +287,7 @@ final class IncumbentTest {
     replica.observe(listener());
     // Long enough for a busy machine to close it meanwhile, and over before the last wait is.
     LeadOptions again = LeadOptions.defaults().again(Duration.ofSeconds(3));
-    Candidacy candidacy = replica.lead("mail", again, leadership -> {});
+    Candidacy candidacy = replica.lead("mail", again, _ -> {});
     assertThat(next()).isEqualTo("stands in mail");
     assertThat(next()).startsWith("started ");
     assertThat(next()).isEqualTo("ended RESIGNED");
@@ -323,7 +324,7 @@ final class IncumbentTest {
   void rejoinsAfterItsWorkReturnsIfConfiguredTo() throws Exception {
     LeadOptions again = LeadOptions.defaults().again(Duration.ZERO);
 
-    replicas.add("a").lead("mail", again, leadership -> tell("led"));
+    replicas.add("a").lead("mail", again, _ -> tell("led"));
 
     assertThat(next()).isEqualTo("led");
     assertThat(next()).isEqualTo("led");
@@ -355,9 +356,9 @@ final class IncumbentTest {
     BlockingQueue<Long> runs = new LinkedBlockingQueue<>();
     Incumbent first = replicas.add("a");
     Incumbent second = replicas.add("b");
-    first.lead("report", LeadOptions.every(period), leadership -> runs.add(System.nanoTime()));
+    first.lead("report", LeadOptions.every(period), _ -> runs.add(System.nanoTime()));
     long one = runs.poll(30, TimeUnit.SECONDS);
-    second.lead("report", LeadOptions.every(period), leadership -> runs.add(System.nanoTime()));
+    second.lead("report", LeadOptions.every(period), _ -> runs.add(System.nanoTime()));
 
     first.close();
     long two = runs.poll(30, TimeUnit.SECONDS);
@@ -375,7 +376,7 @@ final class IncumbentTest {
     Incumbent replica =
         Incumbent.with(refusingRuns(replicas.add("a").coordinator(), refusal, Integer.MAX_VALUE));
 
-    replica.lead("report", LeadOptions.every(Duration.ofDays(1)), leadership -> tell("ran"));
+    replica.lead("report", LeadOptions.every(Duration.ofDays(1)), _ -> tell("ran"));
 
     assertThat(next()).isEqualTo("ran");
     assertThat(told.poll(5, TimeUnit.SECONDS)).isNull();
@@ -386,7 +387,7 @@ final class IncumbentTest {
     Failure lost = Failure.of(FailureCode.LEADERSHIP_LOST, "the leadership has ended");
     Incumbent replica = Incumbent.with(refusingRuns(replicas.add("a").coordinator(), lost, 1));
 
-    replica.lead("report", LeadOptions.every(Duration.ofDays(1)), leadership -> tell("ran"));
+    replica.lead("report", LeadOptions.every(Duration.ofDays(1)), _ -> tell("ran"));
 
     assertThat(next()).isEqualTo("ran");
     assertThat(next()).isEqualTo("ran");
@@ -399,13 +400,13 @@ final class IncumbentTest {
     Elections refusing =
         around(
             Elections.class,
-            (proxy, method, args) ->
+            (_, method, args) ->
                 method.getName().equals("recordRun") && left.getAndDecrement() > 0
                     ? CompletableFuture.failedFuture(refusal.toException())
                     : method.invoke(elections, args));
     return around(
         Coordinator.class,
-        (proxy, method, args) ->
+        (_, method, args) ->
             method.getName().equals("elections") ? refusing : method.invoke(real, args));
   }
 
@@ -421,7 +422,7 @@ final class IncumbentTest {
 
     replica.lead(
         "mail",
-        leadership -> {
+        _ -> {
           throw new IllegalStateException("not written", refusal);
         });
 
@@ -442,7 +443,7 @@ final class IncumbentTest {
           }
         });
 
-    replica.lead("mail", leadership -> tell("led"));
+    replica.lead("mail", _ -> tell("led"));
 
     assertThat(next()).isEqualTo("led");
   }
@@ -471,7 +472,7 @@ final class IncumbentTest {
 
     assertThat(told).hasSize(20).containsOnly("stopped");
     told.clear();
-    owner.lead("mail", leadership -> tell("led"));
+    owner.lead("mail", _ -> tell("led"));
     assertThat(next()).isEqualTo("led");
   }
 
@@ -483,14 +484,14 @@ final class IncumbentTest {
     Candidacy candidacy =
         guest.lead(
             "mail",
-            leadership -> {
+            _ -> {
               guest.close();
               tell("closed under " + CurrentLeadership.find().isPresent());
             });
 
     assertThat(next()).isEqualTo("closed under true");
     assertThat(candidacy.finished().toCompletableFuture()).succeedsWithin(Duration.ofSeconds(30));
-    assertThatThrownBy(() -> guest.lead("mail", leadership -> {})).hasMessageContaining("closed");
+    assertThatThrownBy(() -> guest.lead("mail", _ -> {})).hasMessageContaining("closed");
   }
 
   @Test
@@ -506,7 +507,7 @@ final class IncumbentTest {
               leadership.stopSignal().await();
             });
     led.get(30, TimeUnit.SECONDS);
-    second.lead("mail", LeadOptions.defaults().candidate("b"), leadership -> tell("b led"));
+    second.lead("mail", LeadOptions.defaults().candidate("b"), _ -> tell("b led"));
     awaitQueue(first, "mail");
 
     candidacy.handOver(new CandidateName("b")).toCompletableFuture().get(30, TimeUnit.SECONDS);
@@ -540,7 +541,7 @@ final class IncumbentTest {
   void refusesNullByName() {
     Incumbent replica = replicas.add("a");
 
-    assertThatThrownBy(() -> replica.lead(null, leadership -> {})).hasMessage("election");
+    assertThatThrownBy(() -> replica.lead(null, _ -> {})).hasMessage("election");
     assertThatThrownBy(() -> replica.lead("mail", null)).hasMessage("work");
     assertThatThrownBy(() -> Incumbent.connect((String) null)).hasMessage("uri");
     assertThatThrownBy(() -> new ElectionName(null))
@@ -553,13 +554,13 @@ final class IncumbentTest {
   void rejectsAJobsNameOnlyForAService() throws InterruptedException {
     Incumbent replica = replicas.add("a");
 
-    assertThatThrownBy(() -> replica.lead("job/cleanup", leadership -> {}))
+    assertThatThrownBy(() -> replica.lead("job/cleanup", _ -> {}))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll("'job/cleanup' is reserved", "Stop all replicas");
 
     CountDownLatch led = new CountDownLatch(2);
-    replica.lead("job/cleanup", LeadOptions.every(Duration.ofDays(1)), it -> led.countDown());
-    replica.lead("job/cleanup/eu", it -> led.countDown());
+    replica.lead("job/cleanup", LeadOptions.every(Duration.ofDays(1)), _ -> led.countDown());
+    replica.lead("job/cleanup/eu", _ -> led.countDown());
     Await.until(led);
   }
 
@@ -568,10 +569,10 @@ final class IncumbentTest {
     Incumbent replica = replicas.add("a");
     Candidacy standing = replica.lead("mail", leadership -> leadership.stopSignal().await());
 
-    assertThatThrownBy(() -> replica.lead("mail", leadership -> {}))
+    assertThatThrownBy(() -> replica.lead("mail", _ -> {}))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("is already campaigning in election 'mail'");
-    assertThatThrownBy(() -> replica.lead("", leadership -> {}))
+    assertThatThrownBy(() -> replica.lead("", _ -> {}))
         .hasMessageContaining("election name is empty");
     assertThatThrownBy(() -> LeadOptions.every(Duration.ofMillis(3)))
         .hasMessage("period PT0.003S is out of range: expected 1000 ms to 365 days");

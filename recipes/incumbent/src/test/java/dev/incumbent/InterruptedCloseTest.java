@@ -41,7 +41,7 @@ final class InterruptedCloseTest {
     Candidacy candidacy =
         incumbent.lead(
             "relay",
-            leadership -> {
+            _ -> {
               started.countDown();
               mayReturn.await();
             });
@@ -58,7 +58,7 @@ final class InterruptedCloseTest {
     CompletableFuture<Boolean> flag = new CompletableFuture<>();
 
     Candidacy candidacy =
-        incumbent.lead("relay", leadership -> flag.complete(runInterrupted(closer.join())));
+        incumbent.lead("relay", _ -> flag.complete(runInterrupted(closer.join())));
     closer.complete(closer(what, incumbent, candidacy));
 
     assertThat(Await.answer(flag)).isTrue();
@@ -69,7 +69,7 @@ final class InterruptedCloseTest {
     var observation =
         owner
             .coordinator()
-            .observeHealth(health -> {
+            .observeHealth(_ -> {
               started.countDown();
               Await.until(() -> mayReturn.getCount() == 0);
             });

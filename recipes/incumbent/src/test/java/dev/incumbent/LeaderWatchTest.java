@@ -178,7 +178,7 @@ final class LeaderWatchTest {
             router.watchLeader("mail"), borrower.watchLeader("mail"), router.watchLeader("mail"));
     watches.forEach(it -> await(it, "a 1 http://a"));
 
-    watches.get(0).close();
+    watches.getFirst().close();
     borrower.close();
     assertThat(watches).map(it -> it.findLeader().isPresent()).containsExactly(false, false, true);
     router.close();
@@ -193,7 +193,7 @@ final class LeaderWatchTest {
     private static final ElectionEvent.Position AT = new ElectionEvent.Position(1, 0);
 
     private ElectionObserver observer;
-    private final LeaderWatch watch = new LeaderWatch(elections(), MAIL, it -> {});
+    private final LeaderWatch watch = new LeaderWatch(elections(), MAIL, _ -> {});
 
     @Test
     void namesALeaderOnlyFromItsPromotionToItsWithdrawal() {
@@ -268,7 +268,7 @@ final class LeaderWatchTest {
           Proxy.newProxyInstance(
               getClass().getClassLoader(),
               new Class<?>[] {Elections.class},
-              (proxy, observe, arguments) -> {
+              (_, _, arguments) -> {
                 observer = (ElectionObserver) arguments[1];
                 return (Observation) () -> {};
               });

@@ -72,7 +72,7 @@ final class LossLoggingTest {
 
   @Test
   void logsNoCleanEnd() throws Exception {
-    lead("mail", it -> replica.close());
+    lead("mail", _ -> replica.close());
 
     assertThat(lines).isEmpty();
   }
@@ -80,7 +80,7 @@ final class LossLoggingTest {
   @Test
   void leavesTheLineToAListenerThatLogsEveryEnd() throws Exception {
     class OwnLog implements LeadershipListener, EndLog {}
-    var unused = replica.observe(new OwnLog());
+    var _ = replica.observe(new OwnLog());
 
     lead("mail", this::revoke);
 
@@ -95,7 +95,7 @@ final class LossLoggingTest {
             "mail",
             leadership -> {
               if (wakeups.get() == 0) {
-                var unused = leadership.stopSignal().asStage().thenRun(wakeups::incrementAndGet);
+                var _ = leadership.stopSignal().asStage().thenRun(wakeups::incrementAndGet);
                 throw new IllegalStateException("planted");
               }
             });
@@ -113,7 +113,7 @@ final class LossLoggingTest {
   private void lead(String election, Consumer<Leadership> end) throws Exception {
     CompletableFuture<Leadership> started = new CompletableFuture<>();
     CompletableFuture<EndReason> ended = new CompletableFuture<>();
-    var unused =
+    var _ =
         replica.observe(
             new LeadershipListener() {
               @Override

@@ -115,7 +115,7 @@ final class MetadataTest {
             events.add(event);
           }
         };
-    var unused = replica.coordinator().elections().observe(List.of(ELECTION), observer);
+    var _ = replica.coordinator().elections().observe(List.of(ELECTION), observer);
     Await.until(observing);
     return events;
   }

@@ -150,7 +150,6 @@ final class NullsTest {
     if (!type.isInterface()) {
       throw new AssertionError("no sample of " + type);
     }
-    return Proxy.newProxyInstance(
-        type.getClassLoader(), new Class<?>[] {type}, (proxy, called, arguments) -> null);
+    return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, _, _) -> null);
   }
 }

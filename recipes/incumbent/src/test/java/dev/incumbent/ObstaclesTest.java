@@ -88,7 +88,7 @@ final class ObstaclesTest {
   @Test
   void forgetsAFailedClaimOnceTheFenceWorksAlthoughAnotherLeads() {
     Incumbent standby = replicas.add("a");
-    standby.lead("obstructed", LeadOptions.defaults().fencedBy(fence), leadership -> {});
+    standby.lead("obstructed", LeadOptions.defaults().fencedBy(fence), _ -> {});
     Await.until(() -> fence.refusals.get() >= 3 && fence.failedCheck);
     var leader =
         replicas.add("b").lead("obstructed", leadership -> leadership.stopSignal().await());
@@ -203,7 +203,7 @@ final class ObstaclesTest {
     led.get(30, TimeUnit.SECONDS);
     Incumbent waiting = replicas.add("b");
 
-    waiting.lead("obstructed", LeadOptions.defaults().fencedBy(fence), leadership -> {});
+    waiting.lead("obstructed", LeadOptions.defaults().fencedBy(fence), _ -> {});
 
     Await.until(() -> waiting.coordinator().health().why().contains(WHY));
     fence.made = true;
@@ -223,13 +223,13 @@ final class ObstaclesTest {
                 hangsUp.accept().close();
                 calls.incrementAndGet();
               }
-            } catch (IOException closed) {
+            } catch (IOException _) {
               calls.incrementAndGet();
             }
           });
       server.start();
       try (Incumbent replica = Incumbent.connect("jdbc:h2:tcp://" + place + "/./obstructed")) {
-        replica.lead("mail", leadership -> {});
+        replica.lead("mail", _ -> {});
 
         Await.until(() -> replica.coordinator().health().why().contains(place));
         int before = calls.get();
@@ -247,7 +247,7 @@ final class ObstaclesTest {
     String url = "jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/./obstructed;USER=sa;PASSWORD=";
     try (Connection first = DriverManager.getConnection(url + "right");
         Incumbent replica = Incumbent.connect(url + "not-to-be-shown")) {
-      replica.lead("mail", leadership -> {});
+      replica.lead("mail", _ -> {});
 
       Await.until(
           () -> replica.coordinator().health().why().contains("Wrong user name or password"));

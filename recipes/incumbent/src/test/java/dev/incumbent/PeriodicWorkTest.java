@@ -90,14 +90,14 @@ final class PeriodicWorkTest {
         List.of(times.split(" ", -1)).stream()
             .map(it -> OffsetDateTime.parse(it).toInstant())
             .toList();
-    VirtualWaits waits = new VirtualWaits(expected.get(0), expected.get(2).plusSeconds(7200));
+    VirtualWaits waits = new VirtualWaits(expected.getFirst(), expected.get(2).plusSeconds(7200));
     List<Instant> runs = new ArrayList<>();
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     PeriodicWork work =
         new PeriodicWork(
             replica.coordinator(),
             DAILY.at(LocalTime.of(2, 30), BERLIN).job().orElseThrow(),
-            leadership -> runs.add(waits.now),
+            _ -> runs.add(waits.now),
             waits,
             timer,
             () -> waits.now.toEpochMilli());
@@ -110,14 +110,14 @@ final class PeriodicWorkTest {
 
   @Test
   void showsASuccessWhileItLeadsAndAfterItHasLeft() {
-    Candidacy candidacy = replica.lead("report", DAILY, leadership -> {});
+    Candidacy candidacy = replica.lead("report", DAILY, _ -> {});
     Await.until(() -> status().lastSuccess().flatMap(PeriodicRun::duration).isPresent());
     JobStatus leading = status();
     assertThat(view().orElseThrow().history()).as("it still leads").isEmpty();
 
     candidacy.close();
 
-    assertThat(view().orElseThrow().history().get(0).reason()).isEqualTo(EndReason.RESIGNED);
+    assertThat(view().orElseThrow().history().getFirst().reason()).isEqualTo(EndReason.RESIGNED);
     assertThat(status().lastSuccess()).isEqualTo(leading.lastSuccess());
     assertThat(status().lastSuccess().map(PeriodicRun::host)).contains("a");
     assertThat(status().isOverdue(Instant.now())).isFalse();
@@ -128,8 +128,7 @@ final class PeriodicWorkTest {
   void leavesTheApplicationsMetadataAloneAndReleasesOnceToStoreItsSchedule() {
     AtomicInteger runs = new AtomicInteger();
     Bytes address = Bytes.utf8("10.0.0.1");
-    replica.lead(
-        "report", DAILY.campaign(it -> it.metadata(address)), it -> runs.incrementAndGet());
+    replica.lead("report", DAILY.campaign(it -> it.metadata(address)), _ -> runs.incrementAndGet());
 
     Await.until(
         () -> status().schedule().isPresent() && view().flatMap(ElectionView::holder).isPresent());
@@ -143,7 +142,7 @@ final class PeriodicWorkTest {
   void allReplicasTogetherStopAtTheLimitOfAttempts() {
     AtomicInteger runs = new AtomicInteger();
     LeaderTask failing =
-        leadership -> {
+        _ -> {
           throw new IllegalStateException("attempt " + runs.incrementAndGet());
         };
     replica.lead("report", DAILY.maxAttempts(3), failing);
@@ -176,7 +175,7 @@ final class PeriodicWorkTest {
     replica.lead(
         "report",
         DAILY.maxRuntime(Duration.ofSeconds(1)),
-        leadership -> new CountDownLatch(runs.incrementAndGet() == 1 ? 1 : 0).await());
+        _ -> new CountDownLatch(runs.incrementAndGet() == 1 ? 1 : 0).await());
 
     Await.until(() -> status().lastSuccess().isPresent() && !status().isFailed());
 
@@ -188,10 +187,10 @@ final class PeriodicWorkTest {
   void aHangingJobIsOverdueOnEveryReplicaUntilItSucceeds() {
     CountDownLatch hang = new CountDownLatch(1);
     LeadOptions options = DAILY.overdueAfter(Duration.ofMillis(500));
-    replica.lead("report", options, leadership -> hang.await());
+    replica.lead("report", options, _ -> hang.await());
     Await.until(() -> view().flatMap(ElectionView::holder).isPresent());
     Incumbent standby = replicas.add("b");
-    standby.lead("report", options.candidate("b"), leadership -> hang.await());
+    standby.lead("report", options.candidate("b"), _ -> hang.await());
 
     for (Incumbent each : List.of(replica, standby)) {
       Await.until(() -> each.coordinator().health().problem() == CoordinatorHealth.Problem.OVERDUE);
@@ -245,13 +244,13 @@ final class PeriodicWorkTest {
           Proxy.newProxyInstance(
               Leadership.class.getClassLoader(),
               new Class<?>[] {Leadership.class},
-              (proxy, method, arguments) ->
+              (_, method, arguments) ->
                   method.getName().equals("stopSignal") ? this : method.invoke(real, arguments));
     }
 
     @Override
     public Optional<Cause> cause() {
-      return Optional.of(Cause.CLOSING).filter(it -> now.isAfter(end));
+      return Optional.of(Cause.CLOSING).filter(_ -> now.isAfter(end));
     }
 
     @Override

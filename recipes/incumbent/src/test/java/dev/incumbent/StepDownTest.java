@@ -66,7 +66,7 @@ final class StepDownTest {
     drained.countDown();
     Await.answer(steppedDown);
     awaitLeadership(preferred);
-    assertThat(view().history().get(0).reason()).isEqualTo(EndReason.HANDED_OVER);
+    assertThat(view().history().getFirst().reason()).isEqualTo(EndReason.HANDED_OVER);
 
     awaitCandidate("a");
     Await.answer(preferred.stepDown());
@@ -109,7 +109,7 @@ final class StepDownTest {
             "a",
             0,
             leadership -> {
-              var unused = own.get().stepDown();
+              var _ = own.get().stepDown();
               leadership.stopSignal().await();
             });
     awaitLeadership(first);

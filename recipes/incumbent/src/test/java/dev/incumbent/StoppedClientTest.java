@@ -28,7 +28,7 @@ final class StoppedClientTest {
       Await.until("it leads", () -> candidacy.findLeadership().isPresent());
 
       LeadOptions options = LeadOptions.defaults().fencedBy(new FailsInTheClient());
-      assertThatThrownBy(() -> incumbent.lead("other", options, it -> {}))
+      assertThatThrownBy(() -> incumbent.lead("other", options, _ -> {}))
           .isInstanceOf(OutOfMemoryError.class);
 
       assertThat(candidacy.finished())
@@ -46,7 +46,7 @@ final class StoppedClientTest {
     try (Incumbent incumbent = connect()) {
       incumbent.lead(
           "orders",
-          it -> {
+          _ -> {
             ran.countDown();
             throw new OutOfMemoryError("injected");
           });

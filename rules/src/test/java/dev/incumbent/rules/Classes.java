@@ -52,7 +52,7 @@ final class Classes {
   static Set<String> offenders(ArchRule rule, JavaClasses classes) {
     Set<String> names = new TreeSet<>();
     rule.evaluate(classes)
-        .handleViolations((Collection<JavaClass> types, String message) ->
+        .handleViolations((Collection<JavaClass> types, String _) ->
             names.addAll(
                 types.stream().map(JavaClass::getSimpleName).collect(toCollection(TreeSet::new))));
     return names;

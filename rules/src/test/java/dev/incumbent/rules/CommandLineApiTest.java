@@ -99,7 +99,7 @@ class CommandLineApiTest {
     assertThat(CommandLineApi.exitCodes(ExitCode.class)).contains("1 is NO");
     assertThat(CommandLineApi.exitCodes(OtherCodes.class)).contains("0 is DONE", "5 is NO");
     assertThat(CommandLineApi.failures(ExitCode::of)).contains("no-quorum ends with 3");
-    assertThat(CommandLineApi.failures(failure -> 1)).contains("no-quorum ends with 1");
+    assertThat(CommandLineApi.failures(_ -> 1)).contains("no-quorum ends with 1");
   }
 
   private static void convicts(OptionSpec.Builder before, OptionSpec.Builder after, String fault) {

@@ -37,7 +37,7 @@ class FenceWrappersTest {
         Map.of(String.class, "name", boolean.class, true, Optional.class, Optional.of("problem"));
     List<Method> calls = new ArrayList<>();
     InvocationHandler recorder =
-        (proxy, method, arguments) -> {
+        (_, method, _) -> {
           calls.add(method);
           return results.get(method.getReturnType());
         };

@@ -70,7 +70,7 @@ final class HttpApi {
         if (send("GET", path).statusCode() == 200) {
           return;
         }
-      } catch (ConnectException e) {
+      } catch (ConnectException _) {
         // It does not listen yet.
       }
       TimeUnit.MILLISECONDS.sleep(50);

@@ -55,7 +55,7 @@ class HttpApiTest {
 
   private static Promises api(String route, boolean ready, PrometheusText metrics)
       throws Exception {
-    int port = Ports.free(1).get(0);
+    int port = Ports.free(1).getFirst();
     Map<String, Supplier<HttpPage>> pages =
         Map.of(
             route,

@@ -61,7 +61,7 @@ final class JavaSnippets {
     List<String> options = List.of("-proc:none", "-d", classes.toString());
     try (StandardJavaFileManager files =
         compiler.getStandardFileManager(null, Locale.ROOT, StandardCharsets.UTF_8)) {
-      boolean unused = compiler.getTask(null, files, diagnostics, options, null, sources).call();
+      boolean _ = compiler.getTask(null, files, diagnostics, options, null, sources).call();
     }
     return diagnostics.getDiagnostics().stream()
         .filter(it -> it.getKind() == Diagnostic.Kind.ERROR)

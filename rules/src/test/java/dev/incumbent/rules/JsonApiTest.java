@@ -119,7 +119,7 @@ class JsonApiTest {
     CompletableFuture<String> dev =
         start("dev", "--nodes", "1", "--port", Integer.toString(portWithRaftPort()));
     startServer();
-    int runHttpPort = Ports.free(1).get(0);
+    int runHttpPort = Ports.free(1).getFirst();
     CompletableFuture<String> run = startRun(runHttpPort);
     try (Coordinator anna = connect("anna");
         Coordinator bert = connect("bert");
@@ -212,7 +212,7 @@ class JsonApiTest {
 
   private void whileServing(String command, String option, ThrowingConsumer<HttpApi> reader)
       throws Throwable {
-    int port = Ports.free(1).get(0);
+    int port = Ports.free(1).getFirst();
     String http = "--http=127.0.0.1:" + port;
     Thread server = new Thread(() -> run(command, http, option), command);
     server.start();
@@ -231,7 +231,7 @@ class JsonApiTest {
     for (String command : List.of("false", "true")) {
       String call = "dev.incumbent.cli.Main run daily --at 02:00 --zone UTC --timeout 4m";
       String[] words = (call + " --coordinator " + uri + " -- " + command).split(" ");
-      assertThat(children.java("daily", SMALL, List.of(words), line -> {}).awaitEnd(PATIENCE))
+      assertThat(children.java("daily", SMALL, List.of(words), _ -> {}).awaitEnd(PATIENCE))
           .isTrue();
     }
     answer("show", "daily");
@@ -247,7 +247,7 @@ class JsonApiTest {
           .call(
               42,
               PATIENCE,
-              leadership -> {
+              _ -> {
                 answer("list");
                 answer("show", "refunds/lock/*");
                 return true;
@@ -273,7 +273,7 @@ class JsonApiTest {
     try (Incumbent incumbent = Incumbent.connect(database);
         Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(database)).build()) {
       jobs.scheduleTransactional(
-          JobDefinition.of("yearly", "0 0 4 1 1 *", ZoneOffset.UTC), (run, connection) -> {});
+          JobDefinition.of("yearly", "0 0 4 1 1 *", ZoneOffset.UTC), (_, _) -> {});
       await("\"job\":\"yearly\"", "jobs list", url);
       // It prints the run as soon as that has started, and only a finished one has all fields.
       while (!printed.getOrDefault("jobs run", "").contains("\"state\":\"succeeded\"")) {
@@ -306,7 +306,7 @@ class JsonApiTest {
   private CompletableFuture<String> playGameday(Coordinator anna, Coordinator bert)
       throws Exception {
     lead(anna, campaign("anna", "game"));
-    var unused = stand(bert, campaign("bert", "game"));
+    var _ = stand(bert, campaign("bert", "game"));
     await("\"candidate\":\"bert\"", "show", "game");
     answer("gameday", "handover", "--election", "game");
     return start(
@@ -376,7 +376,7 @@ class JsonApiTest {
 
   private void failPromotion(Coordinator carl) throws Exception {
     CampaignConfig late = campaign("carl", "late").fencedBy(new Ledger(1L << 40)).build();
-    Candidacy candidacy = carl.campaign(late, leadership -> {});
+    Candidacy candidacy = carl.campaign(late, _ -> {});
     await("\"failedPromotion\":{", "show", "late");
     candidacy.close();
     answer("show", "late");
@@ -476,17 +476,17 @@ class JsonApiTest {
         Stream.of(new String[] {"dev.incumbent.cli.Main", "--json", command}, arguments)
             .flatMap(Stream::of)
             .toList();
-    var unused = children.java(command, SMALL, call, line::complete);
+    var _ = children.java(command, SMALL, call, line::complete);
     return line;
   }
 
   /** A free port, the one that {@code dev} gives to Raft being free, too. */
   private static int portWithRaftPort() throws IOException {
     while (true) {
-      int port = Ports.free(1).get(0);
+      int port = Ports.free(1).getFirst();
       try (ServerSocket raft = new ServerSocket(port + 100, 1, InetAddress.getLoopbackAddress())) {
         return raft.getLocalPort() - 100;
-      } catch (BindException e) {
+      } catch (BindException _) {
         // Somebody listens there: another port, then.
       }
     }
@@ -521,7 +521,7 @@ class JsonApiTest {
       Coordinator coordinator, CampaignConfig.Builder campaign) {
     CompletableFuture<Leadership> leads = new CompletableFuture<>();
     CampaignConfig config = campaign.build();
-    var unused =
+    var _ =
         coordinator.campaign(
             config,
             leadership -> {

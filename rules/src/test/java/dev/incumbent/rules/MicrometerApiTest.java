@@ -56,7 +56,7 @@ class MicrometerApiTest {
       LockMetrics locks = new LockMetrics();
       locks.bindTo(registry);
       Locks orders = Locks.builder(incumbent, "orders").listener(locks).build();
-      var unused = orders.call(1, Duration.ofMinutes(1), lock -> true);
+      var _ = orders.call(1, Duration.ofMinutes(1), _ -> true);
     }
     registerJobMeters(registry);
     promises(registry).check("micrometer.txt");
@@ -69,7 +69,7 @@ class MicrometerApiTest {
         Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(database)).build();
         JobMetrics metrics = new JobMetrics(jobs)) {
       metrics.bindTo(registry);
-      jobs.schedule(JobDefinition.onRequest("invoices"), run -> {});
+      jobs.schedule(JobDefinition.onRequest("invoices"), _ -> {});
     }
   }
 

@@ -47,7 +47,7 @@ final class Promises {
   }
 
   void add(String subject, List<String> lines) {
-    subjects.computeIfAbsent(subject, any -> new TreeSet<>()).addAll(lines);
+    subjects.computeIfAbsent(subject, _ -> new TreeSet<>()).addAll(lines);
   }
 
   boolean has(String subject) {

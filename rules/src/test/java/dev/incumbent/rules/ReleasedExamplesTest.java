@@ -90,7 +90,7 @@ class ReleasedExamplesTest {
           sources.add(new Source(entry.getName(), code));
         }
       }
-      var unused = git.getInputStream().readAllBytes();
+      var _ = git.getInputStream().readAllBytes();
     }
     String error = new String(git.getErrorStream().readAllBytes(), UTF_8).strip();
     assertThat(git.waitFor())
@@ -107,7 +107,7 @@ class ReleasedExamplesTest {
     var compiler = ToolProvider.getSystemJavaCompiler();
     try (var files = compiler.getStandardFileManager(null, Locale.ROOT, UTF_8)) {
       var task = (JavacTask) compiler.getTask(null, files, diagnostics, options, null, sources);
-      var unused = task.analyze();
+      var _ = task.analyze();
     }
     List<String> errors = new ArrayList<>();
     for (Diagnostic<? extends JavaFileObject> it : diagnostics.getDiagnostics()) {

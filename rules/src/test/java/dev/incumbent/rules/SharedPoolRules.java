@@ -87,7 +87,7 @@ final class SharedPoolRules {
                     type.getCodeUnitAccessesFromSelf().stream()
                         .filter(it -> it.getTargetOwner().isEquivalentTo(Thread.class))
                         .filter(it -> it.getTarget().getName().equals("<init>"))
-                        .filter(it -> !type.isAssignableTo(Thread.class))
+                        .filter(_ -> !type.isAssignableTo(Thread.class))
                         .map(JavaCodeUnitAccess::getDescription)));
   }
 

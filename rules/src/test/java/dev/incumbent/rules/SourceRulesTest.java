@@ -16,7 +16,7 @@ class SourceRulesTest {
     Map<String, String> sources =
         ProjectFiles.list().stream()
             .filter(file -> file.endsWith(".java") && !file.startsWith("rules/src/test/seeded/"))
-            .collect(Collectors.toMap(file -> file, ProjectFiles::read, (a, b) -> a, TreeMap::new));
+            .collect(Collectors.toMap(file -> file, ProjectFiles::read, (a, _) -> a, TreeMap::new));
     assertThat(sources.keySet()).anyMatch(file -> file.startsWith("core/src/main/java/"));
     assertThat(SourceRules.faults(sources)).isEmpty();
   }

@@ -24,7 +24,7 @@ class TourRulesTest {
 
   @Test
   void letsATourWithinItsBoundsPass() {
-    assertThat(TourRules.faults(tour(15), file -> true)).isEmpty();
+    assertThat(TourRules.faults(tour(15), _ -> true)).isEmpty();
   }
 
   @Test
@@ -35,16 +35,16 @@ class TourRulesTest {
 
   @Test
   void detectsAPathWithOneFileTooMany() {
-    assertThat(TourRules.faults(tour(16), file -> true))
+    assertThat(TourRules.faults(tour(16), _ -> true))
         .containsExactly("'A fenced transaction' has 16 files: allowed 15");
   }
 
   @Test
   void detectsAPathThatIsMissingOrRepeatsAFile() {
     String renamed = tour(1).replace("## The built-in cluster", "## Renewals");
-    assertThat(TourRules.faults(renamed, file -> true))
+    assertThat(TourRules.faults(renamed, _ -> true))
         .containsExactly("'The built-in cluster' names no file");
-    assertThat(TourRules.faults(tour(2).replace("T1", "T0"), file -> true))
+    assertThat(TourRules.faults(tour(2).replace("T1", "T0"), _ -> true))
         .contains("'The built-in cluster' names core/T0.java twice");
   }
 

@@ -23,7 +23,7 @@ public interface CoordinatorWiring {
   static CoordinatorWiring of(Coordinator coordinator) {
     return Objects.requireNonNull(coordinator, "coordinator")
         .unwrap(CoordinatorWiring.class)
-        .orElse(longerTtl -> coordinator.elections());
+        .orElse(_ -> coordinator.elections());
   }
 
   /**

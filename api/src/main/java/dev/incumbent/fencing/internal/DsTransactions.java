@@ -40,7 +40,7 @@ public final class DsTransactions {
     try {
       return Class.forName("com.baomidou.dynamic.datasource.tx.TransactionContext")
           .getMethod("getXID");
-    } catch (ReflectiveOperationException | LinkageError e) {
+    } catch (ReflectiveOperationException | LinkageError _) {
       return null;
     }
   }

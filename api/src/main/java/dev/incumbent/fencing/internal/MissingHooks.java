@@ -50,7 +50,7 @@ public final class MissingHooks {
     try {
       Class.forName(type, false, loader);
       return true;
-    } catch (ClassNotFoundException | LinkageError e) {
+    } catch (ClassNotFoundException | LinkageError _) {
       return false;
     }
   }

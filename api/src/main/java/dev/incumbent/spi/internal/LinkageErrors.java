@@ -35,7 +35,7 @@ public final class LinkageErrors {
   public static Optional<String> explain(Throwable failure) {
     return Causes.chain(failure).stream()
         .filter(LinkageError.class::isInstance)
-        .reduce((outer, inner) -> inner)
+        .reduce((_, inner) -> inner)
         .map(LinkageErrors::describe);
   }
 

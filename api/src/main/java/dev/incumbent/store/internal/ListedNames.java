@@ -19,7 +19,7 @@ public final class ListedNames {
   public static Optional<ElectionName> parse(String key) {
     try {
       return Optional.of(new ElectionName(key));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }
@@ -36,7 +36,7 @@ public final class ListedNames {
       if (found.size() < wanted || names.size() >= limit) {
         return names;
       }
-      last = found.get(found.size() - 1);
+      last = found.getLast();
     }
   }
 }

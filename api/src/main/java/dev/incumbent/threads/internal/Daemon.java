@@ -112,7 +112,7 @@ public final class Daemon {
       try {
         String name = Thread.currentThread().getName();
         LOG.log(Level.ERROR, "thread " + name + " caught an unexpected error and continues", e);
-      } catch (RuntimeException | Error again) {
+      } catch (RuntimeException | Error _) {
         // Without heap, even building the message fails.
       }
       return false;
@@ -156,7 +156,7 @@ public final class Daemon {
         }
       }
       return false;
-    } catch (OutOfMemoryError e) {
+    } catch (OutOfMemoryError _) {
       return true;
     }
   }
@@ -172,7 +172,7 @@ public final class Daemon {
   public static void report(Logger log, String what, Throwable fault) {
     try {
       log.log(Level.ERROR, what, fault);
-    } catch (RuntimeException | Error e) {
+    } catch (RuntimeException | Error _) {
       // The caller must continue, because no other thread does its work.
     }
   }

@@ -37,7 +37,7 @@ public final class ThreadStarts {
     try {
       start.run();
       return true;
-    } catch (OutOfMemoryError e) {
+    } catch (OutOfMemoryError _) {
       return false;
     }
   }

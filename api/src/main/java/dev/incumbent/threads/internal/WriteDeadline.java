@@ -71,7 +71,7 @@ public final class WriteDeadline {
       long waitNanos = nextWaitNanos();
       try {
         return reply.get(Math.max(0, waitNanos), NANOSECONDS);
-      } catch (TimeoutException e) {
+      } catch (TimeoutException _) {
         if (waitNanos <= 0) {
           throw new TimeoutException(reason());
         }

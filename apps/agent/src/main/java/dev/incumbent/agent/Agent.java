@@ -70,7 +70,7 @@ public final class Agent {
     CoordinatorHealth health = agent.coordinator().health();
     long nowNanos = System.nanoTime();
     if (health.state() == CoordinatorHealth.State.AVAILABLE) {
-      outageLoggedNanos.ifPresent(it -> agent.output().warn("the coordinator is available again"));
+      outageLoggedNanos.ifPresent(_ -> agent.output().warn("the coordinator is available again"));
       outageLoggedNanos = OptionalLong.empty();
     } else if (health.state() != CoordinatorHealth.State.CLOSED
         && health.since().compareTo(NOTABLE_OUTAGE) > 0

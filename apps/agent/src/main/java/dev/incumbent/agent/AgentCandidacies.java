@@ -85,7 +85,7 @@ final class AgentCandidacies {
   private Optional<AgentCandidacy> findRepeated(CampaignRequest request) {
     Optional<AgentCandidacy> earlier =
         all().stream()
-            .filter(it -> request.requestId().isPresent())
+            .filter(_ -> request.requestId().isPresent())
             .filter(it -> it.request().requestId().equals(request.requestId()))
             .findAny();
     if (earlier.filter(it -> !it.request().equals(request)).isPresent()) {

@@ -159,7 +159,7 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
   /** Notes what a poll says about the running work. */
   synchronized void reportStall(Optional<String> cause) {
     Optional<String> before = stall;
-    stall = cause.filter(it -> state == State.LEADING || state == State.STOPPING);
+    stall = cause.filter(_ -> state == State.LEADING || state == State.STOPPING);
     if (!stall.equals(before)) {
       stallChanged(stall);
     }
@@ -193,7 +193,7 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
     }
     return polls
         .await(Math.min(waitNanos, remote.maxWaitNanos()))
-        .thenApplyAsync(woken -> reply(arrivalNanos), agent.replies());
+        .thenApplyAsync(_ -> reply(arrivalNanos), agent.replies());
   }
 
   private synchronized JsonObject reply(long arrivalNanos) {

@@ -140,7 +140,7 @@ final class AgentJobs {
   /** Why workers of this job get no runs. */
   Optional<String> findProblem(JobRequest job) {
     return problem
-        .filter(it -> !scheduled.containsKey(job.name()))
+        .filter(_ -> !scheduled.containsKey(job.name()))
         .or(() -> Optional.of(job.name()).filter(contested::contains).map(AgentJobs::conflict));
   }
 

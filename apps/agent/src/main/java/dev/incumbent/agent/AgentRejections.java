@@ -35,6 +35,6 @@ final class AgentRejections {
   }
 
   private Optional<WorkProblem> findRecent() {
-    return latest.filter(it -> System.nanoTime() - latestNanos < KEPT_NANOS);
+    return latest.filter(_ -> System.nanoTime() - latestNanos < KEPT_NANOS);
   }
 }

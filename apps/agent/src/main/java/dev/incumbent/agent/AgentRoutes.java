@@ -45,10 +45,10 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
         page("POST", candidacy + "/stopped", this::stopped),
         page("POST", candidacy + "/leave", this::leave),
         new Endpoint("GET", "/v1/elections/{election}", this::leader),
-        page("GET", "/health", it -> health()),
-        page("GET", "/ready", it -> ready()),
-        page("GET", "/metrics", it -> HttpPage.metrics(metrics())),
-        page("GET", "/openapi.json", it -> openApi()));
+        page("GET", "/health", _ -> health()),
+        page("GET", "/ready", _ -> ready()),
+        page("GET", "/metrics", _ -> HttpPage.metrics(metrics())),
+        page("GET", "/openapi.json", _ -> openApi()));
   }
 
   private static Endpoint page(String method, String path, Function<ApiRequest, HttpPage> page) {
@@ -57,7 +57,7 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
 
   private HttpPage join(String kind, Supplier<CampaignRequest> request) {
     try {
-      return ok(candidacies.campaign(request.get()).call(remote -> {}));
+      return ok(candidacies.campaign(request.get()).call(_ -> {}));
     } catch (IllegalArgumentException e) {
       agent.reject("a " + kind + " was rejected: " + e.getMessage());
       throw e;

@@ -79,9 +79,9 @@ public final class ApiAccess {
       } else if (!text.isEmpty()) {
         markUnusable();
       }
-    } catch (AccessDeniedException e) {
+    } catch (AccessDeniedException _) {
       markUnusable();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The file was removed just now, or this process has no file descriptor to spare.
     }
   }

@@ -51,7 +51,7 @@ final class ApiRequest {
   private static String utf8(String what, byte[] bytes) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException e) {
+    } catch (CharacterCodingException _) {
       throw new IllegalArgumentException("the " + what + " is malformed: expected UTF-8");
     }
   }
@@ -78,7 +78,7 @@ final class ApiRequest {
     try {
       return new Body(
           text.isBlank() ? new JsonObject() : GSON.fromJson(text, JsonObject.class), allowed);
-    } catch (JsonParseException e) {
+    } catch (JsonParseException _) {
       throw new IllegalArgumentException("the body is malformed: expected a JSON object");
     }
   }

@@ -123,7 +123,7 @@ final class JobWorker extends AgentCandidacy {
     }
     String loss = "The agent of %s lost its lease, probably because it or the coordinator stalled.";
     Optional<Reason> reason = remote.findReason();
-    return reason.filter(Reason.LEASE_LOST::equals).map(it -> loss.formatted(candidate));
+    return reason.filter(Reason.LEASE_LOST::equals).map(_ -> loss.formatted(candidate));
   }
 
   /** Adds what the agent knows about the cause of an error. It waits for the database. */

@@ -46,7 +46,7 @@ final class LeaderLookups {
     long endNanos = System.nanoTime() + waitNanos;
     return CompletableFuture.completedFuture(known)
         .thenCompose(it -> it.isEmpty() ? read(election) : await(election, it.get(), endNanos))
-        .whenComplete((leader, failure) -> requests.release())
+        .whenComplete((_, _) -> requests.release())
         .thenApplyAsync(leader -> reply(election, leader), agent.replies());
   }
 
@@ -80,7 +80,7 @@ final class LeaderLookups {
                       it -> it ? await(election, known, endNanos) : same, agent.replies());
             },
             agent.replies())
-        .whenComplete((leader, failure) -> changed.complete(false));
+        .whenComplete((_, _) -> changed.complete(false));
   }
 
   private synchronized CompletableFuture<Boolean> watch(ElectionName election, long nanos) {

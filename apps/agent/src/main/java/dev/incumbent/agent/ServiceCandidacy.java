@@ -83,7 +83,7 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
           candidacy
               .finished()
               .whenComplete(
-                  (end, e) -> campaignOrEnd(Optional.ofNullable(e).map(Throwable::getCause)));
+                  (_, e) -> campaignOrEnd(Optional.ofNullable(e).map(Throwable::getCause)));
     } catch (RuntimeException e) {
       campaignOrEnd(Optional.of(e));
     }

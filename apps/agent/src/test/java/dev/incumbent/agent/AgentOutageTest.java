@@ -51,7 +51,7 @@ class AgentOutageTest {
       AgentCandidacies all = new AgentCandidacies(agent, new NoFences(), 50);
       AgentCandidacy leader = campaign(all, "held");
       await(() -> leader.refresh() == State.LEADING);
-      var standbys = IntStream.range(0, STANDBYS).mapToObj(it -> campaign(all, "held")).toList();
+      var standbys = IntStream.range(0, STANDBYS).mapToObj(_ -> campaign(all, "held")).toList();
       await(() -> queued(coordinator) == STANDBYS);
 
       records.away = true;

@@ -34,7 +34,7 @@ class RemoteCandidacyTest {
     final CompletableFuture<?> released;
 
     Grant(long token) {
-      StopSignal signal = fake(StopSignal.class, method -> cause);
+      StopSignal signal = fake(StopSignal.class, _ -> cause);
       Leadership leadership =
           fake(
               Leadership.class,
@@ -56,7 +56,7 @@ class RemoteCandidacyTest {
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (proxy, method, arguments) -> answers.apply(method.getName())));
+            (_, method, _) -> answers.apply(method.getName())));
   }
 
   private Status call() {
@@ -238,7 +238,7 @@ class RemoteCandidacyTest {
   void a6_aWaitingPollAnnouncesTheElectionAndTheNextCallFetchesIt() {
     long arrival = remote.heartbeat();
     Grant grant = new Grant(1);
-    var unused = remote.announce().thenRun(remote::reveal);
+    var _ = remote.announce().thenRun(remote::reveal);
 
     assertThat(remote.report(arrival))
         .isEqualTo(new Status(State.ELECTED, Optional.empty(), Optional.empty(), 0));

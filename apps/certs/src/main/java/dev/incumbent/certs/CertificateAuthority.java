@@ -94,7 +94,7 @@ public final class CertificateAuthority {
 
   /** Issues a certificate with a new key. It expires with the CA at the latest. */
   public KeyedCertificate issue(String name, List<String> permissionUris, Validity validity) {
-    KeyedCertificate root = roots.get(roots.size() - 1);
+    KeyedCertificate root = roots.getLast();
     Instant rootEnd = root.certificate().getNotAfter().toInstant();
     Validity bounded =
         validity.notAfter().isAfter(rootEnd)
@@ -137,7 +137,7 @@ public final class CertificateAuthority {
   /** Drops all roots but the newest, together with the certificates that they signed. */
   public void dropOldRoots() {
     roots.subList(0, roots.size() - 1).clear();
-    issued.removeIf(certificate -> !signed(roots.get(0), certificate));
+    issued.removeIf(certificate -> !signed(roots.getFirst(), certificate));
   }
 
   /** Returns the trusted roots, oldest first. */
@@ -156,7 +156,7 @@ public final class CertificateAuthority {
 
   /** Whether the newest root signed it, so that it outlasts a rotation. */
   public boolean isSignedByNewestRoot(X509Certificate certificate) {
-    return signed(roots.get(roots.size() - 1), certificate);
+    return signed(roots.getLast(), certificate);
   }
 
   private List<X509CRL> revocationLists() {

@@ -17,9 +17,9 @@ class CertificateAuthorityTest {
     PemBundle file = PemBundle.parse(ca.credential(orders));
 
     assertThat(file.keys()).containsExactly(orders.key());
-    assertThat(file.certificates()).containsExactly(orders.certificate(), ca.roots().get(0));
+    assertThat(file.certificates()).containsExactly(orders.certificate(), ca.roots().getFirst());
     assertThat(file.revocationLists()).isEmpty();
-    orders.certificate().verify(ca.roots().get(0).getPublicKey());
+    orders.certificate().verify(ca.roots().getFirst().getPublicKey());
   }
 
   @Test
@@ -31,8 +31,8 @@ class CertificateAuthorityTest {
     ca.revoke("orders");
     KeyedCertificate later = ca.issue("orders", "incumbent:observe");
 
-    X509CRL list = PemBundle.parse(ca.credential(node)).revocationLists().get(0);
-    list.verify(ca.roots().get(0).getPublicKey());
+    X509CRL list = PemBundle.parse(ca.credential(node)).revocationLists().getFirst();
+    list.verify(ca.roots().getFirst().getPublicKey());
     assertThat(list.isRevoked(first.certificate())).isTrue();
     assertThat(list.isRevoked(second.certificate())).isTrue();
     assertThat(list.isRevoked(other.certificate())).isFalse();

@@ -22,7 +22,7 @@ class StoreTlsFilesTest {
   private void load(String cert, String key) throws IOException {
     String certFile = Files.writeString(directory.resolve("cert.pem"), cert).toString();
     String keyFile = Files.writeString(directory.resolve("key.pem"), key).toString();
-    var unused = TlsFiles.context(Map.of("ca", certFile, "cert", certFile, "key", keyFile));
+    var _ = TlsFiles.context(Map.of("ca", certFile, "cert", certFile, "key", keyFile));
   }
 
   @Test

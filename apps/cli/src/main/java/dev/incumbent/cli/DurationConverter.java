@@ -38,7 +38,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
   private static Duration iso(String value) {
     try {
       return Duration.parse(value);
-    } catch (DateTimeParseException e) {
+    } catch (DateTimeParseException _) {
       throw refused(value, "is invalid");
     }
   }

@@ -62,9 +62,9 @@ public final class Halt {
           Reference.reachabilityFence(reserve);
         }
       }
-    } catch (OutOfMemoryError e) {
+    } catch (OutOfMemoryError _) {
       outOfHeap();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

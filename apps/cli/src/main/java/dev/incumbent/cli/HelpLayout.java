@@ -161,7 +161,7 @@ final class HelpLayout extends Help {
           members.put(name, command);
         }
       }
-      if (group.equals(GROUPS.get(GROUPS.size() - 1))) {
+      if (group.equals(GROUPS.getLast())) {
         members.putAll(rest);
       }
       text.append("%n%s:%n%s".formatted(group.heading(), commandList(members)));

@@ -67,7 +67,7 @@ public final class LogLine extends Formatter {
     try {
       Object[] texts = Arrays.stream(parameters).map(String::valueOf).toArray();
       return new MessageFormat(message, Locale.ROOT).format(texts);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return message + " " + Arrays.toString(parameters);
     }
   }

@@ -58,7 +58,7 @@ final class LostResult {
         new FileOutputStream(FileDescriptor.out).getChannel().write(newline);
       }
       return false;
-    } catch (IOException | UnsupportedOperationException e) {
+    } catch (IOException | UnsupportedOperationException _) {
       return true;
     }
   }

@@ -85,7 +85,7 @@ public final class ProcessText {
   private static List<String> entries(String file) {
     try {
       return entries(Files.readAllBytes(Path.of(file)));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return List.of();
     }
   }

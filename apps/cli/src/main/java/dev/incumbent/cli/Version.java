@@ -26,7 +26,7 @@ public final class Version implements IVersionProvider {
               ? jar.getMainAttributes().getValue("Source-Commit")
               : null;
       return commit == null || commit.isEmpty() ? "" : " (commit " + commit + ")";
-    } catch (IOException e) {
+    } catch (IOException _) {
       return "";
     }
   }

@@ -18,7 +18,7 @@ public final class Waiting {
       return future.get();
     } catch (ExecutionException e) {
       throw new CompletionException(e.getCause());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw CommandFailedException.of(FailureCode.UNAVAILABLE, "interrupted while waiting");
     }

@@ -49,7 +49,7 @@ class CertsCommandTest {
   }
 
   private X509Certificate certificate(String file) throws IOException {
-    return PemBundle.parse(text(file)).certificates().get(0);
+    return PemBundle.parse(text(file)).certificates().getFirst();
   }
 
   private boolean isRevoked(String file) throws IOException {
@@ -95,7 +95,7 @@ class CertsCommandTest {
     PemBundle credential = PemBundle.parse(run.out());
     assertThat(run.out()).isEqualTo(credential.encode());
     assertThat(credential.keys()).hasSize(1).isNotEqualTo(PemBundle.parse(text("ca.pem")).keys());
-    assertThat(Principal.of(credential.certificates().get(0)))
+    assertThat(Principal.of(credential.certificates().getFirst()))
         .isEqualTo(
             new Principal(
                 "orders", List.of(Permission.lead("orders/"), Permission.operate("caf\u00e9*"))));

@@ -101,7 +101,7 @@ class CommandAccessTest {
         ca.issue("expired", List.of("incumbent:admin"), Validity.of(Duration.ofHours(-1)));
     Files.writeString(directory.resolve("expired.pem"), ca.credential(expired));
     Path node = write(ca, "node", "incumbent:node");
-    nodes = new SecuredNodes(directory, 1, i -> new Path[] {node});
+    nodes = new SecuredNodes(directory, 1, _ -> new Path[] {node});
     Coordinator leader = nodes.connect("lead", TTL);
     leadership = Await.answer(SecuredNodes.lead(leader, ORDERS.value(), "leader"));
     Await.answer(leader.store().put(writer(), "k", Bytes.utf8("v"), OptionalLong.empty()));
@@ -289,7 +289,7 @@ class CommandAccessTest {
         CampaignConfig config =
             CampaignConfig.of(new ElectionName("job/orders.settle"), new CandidateName(name))
                 .build();
-        CompletionStage<?> finished = client.campaign(config, it -> {}).finished();
+        CompletionStage<?> finished = client.campaign(config, _ -> {}).finished();
         assertOutcome(name, "campaign", LEADERS, catchThrowable(() -> Await.answer(finished)));
       }
     }

@@ -99,7 +99,7 @@ final class CommandProcesses implements AutoCloseable {
     assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(code);
     assertThat(run.out()).isEmpty();
     assertThat(run.err()).doesNotContain("\tat ", "Caused by");
-    String last = run.err().lines().reduce("", (before, line) -> line);
+    String last = run.err().lines().reduce("", (_, line) -> line);
     JsonObject error = JsonParser.parseString(last).getAsJsonObject().getAsJsonObject("error");
     assertThat(error.get("code").getAsString()).as(run.err()).isEqualTo(word);
     assertThat(error.get("message").getAsString()).isNotEmpty().doesNotContain("Exception");

@@ -158,7 +158,7 @@ class CredentialChangesTest {
         Instant expiry =
             PemBundle.parse(Files.readString(file("billing.pem")))
                 .certificates()
-                .get(0)
+                .getFirst()
                 .getNotAfter()
                 .toInstant();
         String renewed = "until " + expiry.toString().substring(0, "2000-01-01".length());
@@ -171,7 +171,7 @@ class CredentialChangesTest {
                       .lines()
                       .filter(it -> it.startsWith("billing"))
                       .toList();
-              return lines.size() == 1 && lines.get(0).contains(renewed);
+              return lines.size() == 1 && lines.getFirst().contains(renewed);
             });
         write(client, leader);
         assertThat(leader.stopSignal().cause()).isEmpty();
@@ -208,7 +208,7 @@ class CredentialChangesTest {
       Leadership leader = Await.answer(SecuredNodes.lead(client, "orders", "a"));
       CompletableFuture<Duration> leftAtTakeover =
           SecuredNodes.lead(nodes.connect("standby", LONG_TTL), "orders", "b")
-              .thenApply(successor -> leader.remaining());
+              .thenApply(_ -> leader.remaining());
 
       changeNodes(1, "revoke orders");
 
@@ -234,7 +234,7 @@ class CredentialChangesTest {
     sign("twice", "/CN=orders/CN=admin", "URI:incumbent:admin", "clientAuth");
     Path[] node = {file("node.key"), file("node.crt"), file("ca.crt")};
 
-    try (SecuredNodes nodes = new SecuredNodes(directory, 1, i -> node)) {
+    try (SecuredNodes nodes = new SecuredNodes(directory, 1, _ -> node)) {
       assertThat(as("orders", nodes, "run orders/eu -- true").exitCode()).isZero();
       assertThat(as("orders", nodes, "run billing -- true").err())
           .contains("credential 'Orders,Inc.' lacks the permission 'lead billing'");

@@ -50,7 +50,7 @@ public final class DevOnHosts {
         () -> "dev prints its cluster: " + children.lastWords("dev"),
         () -> !lines.isEmpty() || !process.isAlive());
     assertThat(lines).as(() -> "dev has exited: " + children.lastWords("dev")).isNotEmpty();
-    return new DevOnHosts(process, JsonParser.parseString(lines.get(0)).getAsJsonObject());
+    return new DevOnHosts(process, JsonParser.parseString(lines.getFirst()).getAsJsonObject());
   }
 
   public static void requireLab() {

@@ -111,12 +111,12 @@ class ExitCodeTest {
   }
 
   private static int port() {
-    return Ports.free(1).get(0);
+    return Ports.free(1).getFirst();
   }
 
   private static Leadership lead(Coordinator coordinator) throws Exception {
     CompletableFuture<Leadership> leads = new CompletableFuture<>();
-    Candidacy unused =
+    Candidacy _ =
         coordinator.campaign(
             CampaignConfig.of(new ElectionName("orders"), new CandidateName("anna"))
                 .finishAfterLoss()

@@ -24,7 +24,7 @@ final class FilledNode implements AutoCloseable {
   private CommandProcesses.Running node;
 
   FilledNode(Path directory) {
-    uri = "incumbent://127.0.0.1:" + ports.get(0);
+    uri = "incumbent://127.0.0.1:" + ports.getFirst();
     data = directory.resolve("data");
     commands = new CommandProcesses(directory, uri);
   }

@@ -29,11 +29,11 @@ class HostNamesTest {
 
   @Test
   void looksAHostUpAgainSoonWhileItCannotConnect() throws Exception {
-    int port = Ports.free(1).get(0);
+    int port = Ports.free(1).getFirst();
     Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.9 " + NAME + "\n");
     NodeConfig config =
         NodeConfig.of("127.0.0.1:" + port, directory.resolve("data"))
-            .raftPort(Ports.free(1).get(0))
+            .raftPort(Ports.free(1).getFirst())
             .bootstrap(true)
             .build();
     try (Node node = Node.start(config);

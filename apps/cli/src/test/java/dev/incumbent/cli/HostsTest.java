@@ -37,7 +37,7 @@ class HostsTest {
 
       Await.until(() -> dev.networkParts().isEmpty());
       Await.until(() -> dev.nodes().stream().noneMatch(HostsTest::isThere));
-      Await.until(() -> directory.toFile().list((in, name) -> name.endsWith(".sh")).length == 0);
+      Await.until(() -> directory.toFile().list((_, name) -> name.endsWith(".sh")).length == 0);
     }
   }
 

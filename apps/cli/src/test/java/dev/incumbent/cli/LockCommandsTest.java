@@ -42,7 +42,7 @@ class LockCommandsTest {
   @Test
   void listsAGroupAsOneEntryUnlessThePrefixIsInsideIt() throws Exception {
     for (int key = 0; key < 20; key++) {
-      orders.call(key, WAIT, lock -> 0);
+      orders.call(key, WAIT, _ -> 0);
     }
     Await.until(() -> command("list").out().contains("0 held"));
 

@@ -41,7 +41,7 @@ class LogQueueTest {
     queue.awaitWritten(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
 
     List<String> read = written.toString(UTF_8).lines().toList();
-    assertThat(read.get(0)).contains("WARNING", "dropped 500 log lines");
+    assertThat(read.getFirst()).contains("WARNING", "dropped 500 log lines");
     assertThat(read.subList(1, read.size())).isEqualTo(lines.subList(500, lines.size()));
   }
 

@@ -29,7 +29,7 @@ class MemoryAccessTest {
                 System.getProperty("java.class.path"),
                 Main.class.getName(),
                 "server",
-                "--listen=127.0.0.1:" + Ports.free(1).get(0),
+                "--listen=127.0.0.1:" + Ports.free(1).getFirst(),
                 "--data=" + data,
                 "--bootstrap")
             .redirectErrorStream(true)

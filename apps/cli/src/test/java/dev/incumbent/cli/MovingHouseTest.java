@@ -98,7 +98,7 @@ class MovingHouseTest {
   private String clusterOf(String name) throws Exception {
     try (Coordinator coordinator = connect(name)) {
       CompletableFuture<Leadership> led = new CompletableFuture<>();
-      Candidacy unused =
+      Candidacy _ =
           coordinator.campaign(
               CampaignConfig.of(new ElectionName("who"), new CandidateName("asks")).build(),
               leadership -> {
@@ -111,7 +111,7 @@ class MovingHouseTest {
 
   private CompletableFuture<Leadership> lead(Coordinator coordinator, String candidate) {
     CompletableFuture<Leadership> led = new CompletableFuture<>();
-    Candidacy unused =
+    Candidacy _ =
         coordinator.campaign(
             CampaignConfig.of(ORDERS, new CandidateName(candidate)).fencedBy(fence()).build(),
             leadership -> {

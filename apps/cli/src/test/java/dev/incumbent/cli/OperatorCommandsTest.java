@@ -416,7 +416,7 @@ class OperatorCommandsTest {
   }
 
   private static int port() {
-    return Ports.free(1).get(0);
+    return Ports.free(1).getFirst();
   }
 
   private static CommandLineRun run(Node node, String... arguments) {
@@ -454,7 +454,7 @@ class OperatorCommandsTest {
             .fastFailover() // so that a revocation leaves a predecessor
             .finishAfterLoss()
             .build();
-    Candidacy unused =
+    Candidacy _ =
         coordinator.campaign(
             config,
             leadership -> {

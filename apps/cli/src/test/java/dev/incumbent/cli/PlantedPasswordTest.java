@@ -54,7 +54,7 @@ final class PlantedPasswordTest {
           "completion bash",
           "gameday e");
 
-  private final String nobody = "127.0.0.1:" + Ports.free(1).get(0);
+  private final String nobody = "127.0.0.1:" + Ports.free(1).getFirst();
 
   @TempDir Path directory;
 

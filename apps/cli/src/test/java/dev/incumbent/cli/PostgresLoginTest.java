@@ -104,7 +104,7 @@ final class PostgresLoginTest {
 
   @Test
   void statusDoesNotWaitForARejectedLoginOrConnection() {
-    String closed = server.url(Ports.free(1).get(0));
+    String closed = server.url(Ports.free(1).getFirst());
     for (String url : List.of(url("nobody"), closed)) {
       assertThat(run(url, "status --timeout 1h").exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     }

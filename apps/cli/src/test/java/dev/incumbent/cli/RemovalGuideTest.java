@@ -87,9 +87,9 @@ final class RemovalGuideTest {
       Locks orders = Locks.builder(incumbent, "orders").fencedBy(database.fence()).build();
       jobs.schedule(
           JobDefinition.of("invoices", "* * * * * *", ZoneOffset.UTC),
-          run -> insert(database, "invoice", "job"));
+          _ -> insert(database, "invoice", "job"));
       Await.until(() -> query(plain, "TABLE invoice").contains("job"));
-      orders.call(1, Duration.ofMinutes(1), lock -> insert(database, "sales.orders", "lock"));
+      orders.call(1, Duration.ofMinutes(1), _ -> insert(database, "sales.orders", "lock"));
       for (String table : TABLES) {
         assertThatThrownBy(() -> insert(plain, table, "early")).hasMessageContaining("no grant");
       }
@@ -99,7 +99,7 @@ final class RemovalGuideTest {
       for (String table : TABLES) {
         insert(plain, table, "unprotected");
       }
-      orders.call(1, Duration.ofMinutes(1), lock -> insert(database, "sales.orders", "old"));
+      orders.call(1, Duration.ofMinutes(1), _ -> insert(database, "sales.orders", "old"));
     }
     query(plain, steps.get(1));
 

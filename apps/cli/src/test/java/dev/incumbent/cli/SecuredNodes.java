@@ -56,7 +56,7 @@ final class SecuredNodes implements AutoCloseable {
   /** The URI with the credential {@code NAME.pem}; with none for the name "missing". */
   String uri(String name) {
     String query = name.equals("missing") ? "" : "?credential=" + directory.resolve(name + ".pem");
-    return nodes.get(0).uri() + query;
+    return nodes.getFirst().uri() + query;
   }
 
   Coordinator connect(String name, Duration ttl) {

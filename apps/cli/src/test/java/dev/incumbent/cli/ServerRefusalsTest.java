@@ -40,7 +40,7 @@ class ServerRefusalsTest {
   @BeforeEach
   void setUp() {
     ports = Ports.free(6);
-    commands = new CommandProcesses(directory, "incumbent://127.0.0.1:" + ports.get(0));
+    commands = new CommandProcesses(directory, "incumbent://127.0.0.1:" + ports.getFirst());
   }
 
   @AfterEach
@@ -184,7 +184,7 @@ class ServerRefusalsTest {
         .hasSize(1);
     stop(torn, "KILL");
 
-    Path damaged = logs().get(0);
+    Path damaged = logs().getFirst();
     byte[] again = Files.readAllBytes(damaged);
     again[HEADER_BYTES + 9] ^= 1;
     Files.write(damaged, again);
@@ -217,7 +217,7 @@ class ServerRefusalsTest {
 
   private Path newestLog() throws IOException {
     List<Path> logs = logs();
-    return logs.get(logs.size() - 1);
+    return logs.getLast();
   }
 
   /** The files of the log, the oldest first: each term begins another. */

@@ -64,7 +64,7 @@ final class ServiceTest {
     while (seen != status) {
       try {
         seen = get(port, path).statusCode();
-      } catch (IOException e) {
+      } catch (IOException _) {
         Thread.sleep(20); // It does not listen yet.
       }
     }

@@ -33,7 +33,7 @@ class TlsCommandsTest {
   private final KeyedCertificate node =
       authority.issue("node", List.of("incumbent:node"), Validity.of(Duration.ofDays(20)));
   private final List<Integer> ports = Ports.free(3);
-  private final String address = "127.0.0.1:" + ports.get(0);
+  private final String address = "127.0.0.1:" + ports.getFirst();
   private final String uri = "incumbent://" + address;
 
   @Test

@@ -44,7 +44,7 @@ final class TriggerProxy implements AutoCloseable {
         start(() -> forward(client, server, bytes));
         start(() -> forward(server, client, Long.MAX_VALUE));
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Closed.
     }
   }
@@ -63,7 +63,7 @@ final class TriggerProxy implements AutoCloseable {
         out.write(buffer, 0, read);
       }
       to.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // One of them is gone, and so is the connection.
     }
   }

@@ -52,7 +52,7 @@ class WideLockCommandsTest {
       ElectionName idle = new LockNames.Stripe("orders", number, true).election();
       incumbent
           .coordinator()
-          .campaign(campaign(idle).build(), lock -> {})
+          .campaign(campaign(idle).build(), _ -> {})
           .finished()
           .toCompletableFuture()
           .get();

@@ -150,7 +150,7 @@ public final class GameDay {
       } else {
         abort.abort("the election could not be observed", AbortCause.UNOBSERVABLE);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       // The abort's reason is in the report.
     } catch (GameDayRefusedException e) {
       abort.abort(String.valueOf(e.getMessage()), AbortCause.STEP_FAILED);
@@ -186,9 +186,9 @@ public final class GameDay {
     try {
       timeline
           .holding()
-          .flatMap(held -> context.holderNow())
+          .flatMap(_ -> context.holderNow())
           .ifPresent(holder -> context.probes().delete(context.writer(holder)));
-    } catch (CompletionException e) {
+    } catch (CompletionException _) {
       // After an abort, the cluster may have no quorum yet. The report names the key that is left.
     }
   }

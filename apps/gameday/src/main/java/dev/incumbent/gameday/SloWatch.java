@@ -27,7 +27,7 @@ final class SloWatch implements Runnable {
         check();
         Thread.sleep(POLL_MILLIS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -68,7 +68,8 @@ public final class ChildProcess {
       reader.start();
       return child;
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot start " + command.get(0) + ": " + cause(errors, e), e);
+      throw new UncheckedIOException(
+          "cannot start " + command.getFirst() + ": " + cause(errors, e), e);
     }
   }
 
@@ -91,7 +92,7 @@ public final class ChildProcess {
           line.delete(0, end + 1);
         }
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The pipe closed with the process, so there are no more lines.
     } finally {
       stdoutClosed.complete(null);
@@ -139,7 +140,7 @@ public final class ChildProcess {
   private boolean hasJustExited() {
     try {
       return awaitEnd(EXIT_DETECTION_DELAY);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return true;
     }
@@ -179,7 +180,7 @@ public final class ChildProcess {
 
   /** Completes when the process has exited. */
   public CompletableFuture<Void> onEnd() {
-    return process.onExit().thenApply(ended -> null);
+    return process.onExit().thenApply(_ -> null);
   }
 
   /** Returns the exit code of a process that has exited. */

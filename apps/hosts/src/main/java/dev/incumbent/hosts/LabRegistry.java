@@ -95,7 +95,7 @@ public final class LabRegistry implements AutoCloseable {
       Files.deleteIfExists(script);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -30,7 +30,7 @@ final class PortClaims {
     }
     try {
       CLAIMS.add(new DatagramSocket(new InetSocketAddress(CLAIM_ADDRESS, port)));
-    } catch (SocketException e) {
+    } catch (SocketException _) {
       return false;
     }
     if (CLAIMS.size() > MAX_CLAIMS) {
@@ -42,7 +42,7 @@ final class PortClaims {
   private static boolean canClaim() {
     try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(CLAIM_ADDRESS, 0))) {
       return socket.isBound();
-    } catch (SocketException e) {
+    } catch (SocketException _) {
       return false;
     }
   }

@@ -25,12 +25,12 @@ public final class Ports {
 
   /** Returns one port, as {@link #free(int)} does. */
   public static int free() {
-    return free(1).get(0);
+    return free(1).getFirst();
   }
 
   /** Returns distinct ports that are free now, and that no other call returns for a long time. */
   public static List<Integer> free(int count) {
-    return IntStream.range(0, count).mapToObj(any -> nextFreePort()).toList();
+    return IntStream.range(0, count).mapToObj(_ -> nextFreePort()).toList();
   }
 
   /**
@@ -46,7 +46,7 @@ public final class Ports {
         if (PortClaims.claim(port)) {
           return port;
         }
-      } catch (BindException e) {
+      } catch (BindException _) {
         // The port is in use. Try the next one.
       } catch (IOException e) {
         throw new UncheckedIOException(e);

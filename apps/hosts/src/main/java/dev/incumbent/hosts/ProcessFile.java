@@ -37,7 +37,7 @@ public final class ProcessFile {
       String line = Files.readString(file, StandardCharsets.ISO_8859_1);
       String[] fields = line.substring(line.lastIndexOf(')') + 1).strip().split(" ", -1);
       return fields.length > START ? Optional.of(List.of(fields)) : Optional.empty();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }
@@ -56,7 +56,7 @@ public final class ProcessFile {
       for (Path thread : threads.toList()) {
         findCpuTime(thread).ifPresent(time -> times.put(thread.getFileName().toString(), time));
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       times.clear();
     }
     return times;
@@ -66,7 +66,7 @@ public final class ProcessFile {
     try {
       String[] fields = Files.readString(thread.resolve("schedstat")).strip().split(" ", 3);
       return Optional.of(new CpuTime(Long.parseLong(fields[0]), Long.parseLong(fields[1])));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

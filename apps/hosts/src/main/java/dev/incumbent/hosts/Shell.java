@@ -25,7 +25,7 @@ public final class Shell {
           new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
       return new Output(process.waitFor(), text);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot start " + command.get(0), e);
+      throw new UncheckedIOException("cannot start " + command.getFirst(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while running " + command, e);

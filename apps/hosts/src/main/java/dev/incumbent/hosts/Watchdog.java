@@ -76,7 +76,7 @@ public final class Watchdog implements AutoCloseable {
     commands.close();
     try {
       var _ = shell.waitFor();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -34,7 +34,7 @@ public final class CandidateJson {
       object.addProperty(
           name,
           StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.toArray())).toString());
-    } catch (CharacterCodingException e) {
+    } catch (CharacterCodingException _) {
       object.addProperty(name + "Base64", Base64.getEncoder().encodeToString(bytes.toArray()));
     }
   }

@@ -58,7 +58,7 @@ final class BorrowedLocks {
       LeaseStore store = opener.get();
       store.livenessLocks().orElseThrow().onOwnLock(owner);
       store.livenessLocks().orElseThrow().requestOwnLock();
-      store.onChange(election -> {});
+      store.onChange(_ -> {});
       if (!lender.complete(store)) {
         store.close();
       }
@@ -78,7 +78,7 @@ final class BorrowedLocks {
     var _ =
         lender
             .thenApplyAsync(it -> LivenessLockCalls.probe(it, action), calls)
-            .exceptionally(e -> new StoreEvent.LocksProbed(action.call(), Optional.empty()))
+            .exceptionally(_ -> new StoreEvent.LocksProbed(action.call(), Optional.empty()))
             .thenAccept(node);
   }
 

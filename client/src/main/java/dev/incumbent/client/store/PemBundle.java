@@ -37,7 +37,7 @@ public record PemBundle(
       throw new IllegalArgumentException(
           "contains no PEM block: expected text that starts with -----BEGIN");
     }
-    return read(text, type -> true);
+    return read(text, _ -> true);
   }
 
   /** Parses only the certificates, if any. The text may also hold a key that is not used. */
@@ -87,7 +87,7 @@ public record PemBundle(
             revocationLists.add((X509CRL) factory.generateCRL(new ByteArrayInputStream(der(body))));
         default -> {} // Such as EC PARAMETERS.
       }
-    } catch (GeneralSecurityException | RuntimeException e) {
+    } catch (GeneralSecurityException | RuntimeException _) {
       throw new IllegalArgumentException(
           "has a damaged or unsupported " + type + " block. Copy or issue it again");
     }

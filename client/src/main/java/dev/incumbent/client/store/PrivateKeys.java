@@ -46,13 +46,13 @@ public final class PrivateKeys {
                 case "EC PRIVATE KEY" -> fromSec1(der);
                 default -> der;
               });
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       throw new InvalidKeySpecException("the key is malformed");
     }
     for (String algorithm : List.of("EC", "RSA", "EdDSA", "RSASSA-PSS")) {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(spec);
-      } catch (InvalidKeySpecException e) {
+      } catch (InvalidKeySpecException _) {
         // The key is of another algorithm.
       }
     }
@@ -73,7 +73,7 @@ public final class PrivateKeys {
       signature.initVerify(owner.getPublicKey());
       signature.update((byte) 0);
       return signature.verify(signed);
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException _) {
       return false;
     }
   }

@@ -28,7 +28,7 @@ public final class RetryAfter {
               ? Duration.ofSeconds(Long.parseLong(text))
               : Duration.between(
                   now, DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
-    } catch (DateTimeException e) {
+    } catch (DateTimeException _) {
       return SHORTEST;
     }
     return asked.compareTo(SHORTEST) < 0

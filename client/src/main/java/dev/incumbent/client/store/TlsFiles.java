@@ -100,7 +100,7 @@ public final class TlsFiles {
           "the %s file has no unencrypted PEM key (PKCS #8, PKCS #1 or SEC 1). Convert it with 'openssl pkcs8 -topk8 -nocrypt'"
               .formatted(name));
     }
-    PrivateKey key = keys.get(0);
+    PrivateKey key = keys.getFirst();
     // Also keeps the previous pair in use while a rotation has replaced only one of two files.
     if (!PrivateKeys.matches(key, owner)) {
       throw new IllegalArgumentException(
@@ -134,7 +134,7 @@ public final class TlsFiles {
   private static String read(Map<String, String> settings, String name) {
     try (var in = Files.newInputStream(Path.of(settings.getOrDefault(name, "")))) {
       return new String(in.readNBytes(MAX_FILE_BYTES), ISO_8859_1);
-    } catch (IOException | InvalidPathException e) {
+    } catch (IOException | InvalidPathException _) {
       // Without the name or the cause: the setting may hold a key instead of its path.
       throw new IllegalArgumentException(
           "the %s file cannot be read. Check its path and permissions".formatted(name));

@@ -49,7 +49,7 @@ final class LongerLeaseTest {
 
   private Coordinator connect(InMemoryLeaseStore to, ClientConfig config) {
     clients.add(StoreCoordinators.connect(to, config, "memory", false));
-    return clients.get(clients.size() - 1);
+    return clients.getLast();
   }
 
   private static CampaignConfig.Builder campaign(String election) {
@@ -141,7 +141,7 @@ final class LongerLeaseTest {
           }
         };
     Coordinator client = connect(store, DEFAULTS);
-    client.campaign(campaign("job").fencedBy(broken).build(), leadership -> {}, LONGER);
+    client.campaign(campaign("job").fencedBy(broken).build(), _ -> {}, LONGER);
     while (!client.health().why().contains("the table is missing")) {
       Thread.sleep(10);
     }

@@ -80,7 +80,7 @@ final class OutOfMemoryTest {
 
   private Transport failingToSend(Transport real) {
     InvocationHandler calls =
-        (self, method, arguments) -> {
+        (_, method, arguments) -> {
           if (method.getName().equals("send") && failsToSend.getAndSet(false)) {
             throw new OutOfMemoryError("Cannot reserve direct buffer memory");
           }
@@ -137,7 +137,7 @@ final class OutOfMemoryTest {
 
     assertThat(List.of(ordinary.ended.join(), longer.ended.join())).containsOnly(EndReason.LOST);
     assertThat(held).allMatch(it -> it.remaining().isZero());
-    assertThat(held.get(0).stopSignal().cause()).contains(StopSignal.Cause.LOST);
+    assertThat(held.getFirst().stopSignal().cause()).contains(StopSignal.Cause.LOST);
     assertFails(candidacy.finished().toCompletableFuture(), UnavailableException.class);
     assertThat(client.health().canLead()).isFalse();
     assertThat(client.health().why()).contains("OutOfMemoryError");
@@ -172,7 +172,7 @@ final class OutOfMemoryTest {
     Leadership held = work.began.join();
 
     fault.set(Optional.of(new Fault("ProtocolTurns.take", new AssertionError("injected"))));
-    var unused = client.elections().find(held.election(), Freshness.LINEARIZABLE);
+    var _ = client.elections().find(held.election(), Freshness.LINEARIZABLE);
     Await.until("it was thrown", () -> fault.get().isEmpty());
 
     assertThat(client.elections().find(held.election(), Freshness.LINEARIZABLE).join()).isNotNull();
@@ -186,7 +186,7 @@ final class OutOfMemoryTest {
     Leadership held = work.began.join();
 
     failsToSend.set(true);
-    var unused = client.elections().find(held.election(), Freshness.LINEARIZABLE);
+    var _ = client.elections().find(held.election(), Freshness.LINEARIZABLE);
     Await.until("it was thrown", () -> !failsToSend.get());
 
     assertThat(client.elections().find(held.election(), Freshness.LINEARIZABLE).join()).isNotNull();

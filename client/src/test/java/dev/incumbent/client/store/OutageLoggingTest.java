@@ -48,7 +48,7 @@ final class OutageLoggingTest {
       Await.until("the outage is over", () -> client.health().state() == State.AVAILABLE);
     }
     assertThat(lines).hasSize(2).endsWith("INFO elections are available again");
-    assertThat(lines.get(0)).startsWith("WARNING elections are unavailable");
+    assertThat(lines.getFirst()).startsWith("WARNING elections are unavailable");
   }
 
   @Test
@@ -66,7 +66,7 @@ final class OutageLoggingTest {
             Proxy.newProxyInstance(
                 LeaseStore.class.getClassLoader(),
                 new Class<?>[] {LeaseStore.class},
-                (proxy, method, arguments) -> {
+                (_, method, arguments) -> {
                   if (isDown && method.getName().equals("clusterId")) {
                     throw Failure.of(FailureCode.UNAVAILABLE, "connection refused").toException();
                   }

@@ -69,7 +69,7 @@ final class PauseLoggingTest {
       skippedNanos = Duration.ofSeconds(seconds).toNanos();
       // The loop sleeps in real time, so an event must wake it.
       client.campaign(
-          CampaignConfig.of(new ElectionName("news"), new CandidateName("a")).build(), it -> {});
+          CampaignConfig.of(new ElectionName("news"), new CandidateName("a")).build(), _ -> {});
 
       Await.until(() -> !lossLines.isEmpty() && client.health().state() == State.AVAILABLE);
     }
@@ -92,7 +92,7 @@ final class PauseLoggingTest {
     calls.giveUpLate();
     calls.close();
 
-    assertThat(((StoreEvent.Failed) results.get(0)).failure().message()).startsWith(cause);
+    assertThat(((StoreEvent.Failed) results.getFirst()).failure().message()).startsWith(cause);
   }
 
   private SessionClient connect() {

@@ -29,10 +29,10 @@ final class SharedStoreTest {
   @Test
   void aNodeThatJoinsLaterLearnsOfTheLockAndOfEveryLaterEvent() {
     shared.join(first.loop);
-    store.owners.get(0).acquired(7);
+    store.owners.getFirst().acquired(7);
     shared.join(second.loop);
-    store.listeners.get(0).accept(ELECTION);
-    store.owners.get(0).lost();
+    store.listeners.getFirst().accept(ELECTION);
+    store.owners.getFirst().lost();
 
     assertThat(second.events)
         .isEqualTo(first.events)

@@ -39,7 +39,7 @@ final class SlowLeaseStore implements LeaseStore {
     called.countDown();
     long end = System.nanoTime() + CALL_NANOS;
     while (end - System.nanoTime() > 0) {
-      boolean unused = Thread.interrupted();
+      boolean _ = Thread.interrupted();
       LockSupport.parkNanos(end - System.nanoTime());
     }
     try {

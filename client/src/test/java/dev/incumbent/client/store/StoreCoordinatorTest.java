@@ -130,7 +130,7 @@ final class StoreCoordinatorTest {
     Leadership held = within(lead(coordinator, "a"));
     leaseStore.slow(Duration.ofSeconds(20));
     CompletableFuture<Void> lost =
-        held.stopSignal().asStage().toCompletableFuture().thenAccept(cause -> {});
+        held.stopSignal().asStage().toCompletableFuture().thenAccept(_ -> {});
     within(lost);
     assertThat(held.remaining()).isZero();
     leaseStore.slow(Duration.ZERO);
@@ -195,7 +195,7 @@ final class StoreCoordinatorTest {
   void closeReturnsOnlyOnceNoCallOfTheStoreIsUnderWay() throws Exception {
     SlowLeaseStore slow = new SlowLeaseStore(new InMemoryLeaseStore(records, false));
     Coordinator client = connect(slow, Duration.ofSeconds(10));
-    var unused = lead(client, "a");
+    var _ = lead(client, "a");
     slow.awaitCall();
     client.close();
     assertThat(slow.underWay()).isZero();

@@ -49,7 +49,7 @@ final class StoreDenialTest {
   private final BlockingQueue<CoordinatorHealth> healths = new LinkedBlockingQueue<>();
 
   /** Is given the name of each method of the store before that is called, and may throw. */
-  private volatile Consumer<String> beforeCall = method -> {};
+  private volatile Consumer<String> beforeCall = _ -> {};
 
   private Coordinator connect() {
     return connect(ClientConfig.of("test").withTtl(Duration.ofSeconds(20)));
@@ -60,7 +60,7 @@ final class StoreDenialTest {
         Proxy.newProxyInstance(
             LeaseStore.class.getClassLoader(),
             new Class<?>[] {LeaseStore.class},
-            (proxy, method, arguments) -> {
+            (_, method, arguments) -> {
               beforeCall.accept(method.getName());
               return method.invoke(honest, arguments);
             });
@@ -102,7 +102,7 @@ final class StoreDenialTest {
     try (Coordinator client = connect()) {
       CompletableFuture<Leadership> led = lead(client);
       awaitHealth(CoordinatorHealth.State.DEGRADED, CAUSE);
-      beforeCall = method -> {};
+      beforeCall = _ -> {};
       awaitHealth(CoordinatorHealth.State.AVAILABLE, "");
       led.get();
     }
@@ -120,13 +120,13 @@ final class StoreDenialTest {
         };
     try (Coordinator client = connect(ClientConfig.of("test").withTtl(Duration.ofSeconds(3)))) {
       CampaignConfig config = CampaignConfig.of(ELECTION, new CandidateName("a")).build();
-      Candidacy first = client.campaign(config, leadership -> {});
+      Candidacy first = client.campaign(config, _ -> {});
       refused.await();
       first.close();
 
       CompletableFuture<Leadership> led = lead(client);
       assertThat(first.finished().toCompletableFuture()).isNotDone();
-      beforeCall = method -> {};
+      beforeCall = _ -> {};
 
       assertThat(led).succeedsWithin(Duration.ofSeconds(40));
     }
@@ -142,7 +142,7 @@ final class StoreDenialTest {
               () -> operator.elections().operate(ELECTION, new OperatorAct.Pause()).get())
           .cause()
           .hasMessage(CAUSE);
-      beforeCall = method -> {};
+      beforeCall = _ -> {};
     }
   }
 
@@ -151,7 +151,7 @@ final class StoreDenialTest {
     deny("clusterId");
     try (Coordinator client = connect()) {
       awaitHealth(CoordinatorHealth.State.UNREACHABLE, CAUSE);
-      beforeCall = method -> {};
+      beforeCall = _ -> {};
       lead(client).get();
     }
   }
@@ -194,7 +194,7 @@ final class StoreDenialTest {
     try (Coordinator client = connect()) {
       for (String name : List.of("g/lock/000001", "last")) {
         var config = CampaignConfig.of(new ElectionName(name), new CandidateName("a")).build();
-        Await.answer(client.campaign(config, leadership -> {}).finished());
+        Await.answer(client.campaign(config, _ -> {}).finished());
       }
       var seen = new CompletableFuture<List<ElectionView>>();
       client

@@ -35,7 +35,7 @@ final class StoreListingTest {
       var range = StoreListing.page(store, prefix, after.get(), limit);
       assertThat(range.names()).hasSizeLessThanOrEqualTo(limit);
       range.names().forEach(it -> all.add(it.value()));
-      after = range.names().size() == limit ? Optional.of(all.get(all.size() - 1)) : range.end();
+      after = range.names().size() == limit ? Optional.of(all.getLast()) : range.end();
     }
     return all;
   }
@@ -60,7 +60,7 @@ final class StoreListingTest {
           "a/lock/0 b/lock/255 c/lock/000000 d/lock/0 d/lock/065535 e/lock/000009 e/lock/1 f/lock/0/lock/000001"
               .split(" ", -1)) {
         var config = CampaignConfig.of(new ElectionName(name), new CandidateName("a")).build();
-        Await.answer(client.campaign(config, leadership -> {}).finished());
+        Await.answer(client.campaign(config, _ -> {}).finished());
       }
       assertThat(groups(client, false)).isEqualTo("abde");
       assertThat(groups(client, true)).isEqualTo("cde");

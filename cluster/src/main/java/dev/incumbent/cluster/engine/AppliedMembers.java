@@ -100,7 +100,7 @@ record AppliedMembers(
   MemberState state() {
     List<EnginePeer> voters =
         configuration
-            .filter(it -> version > 0)
+            .filter(_ -> version > 0)
             .map(it -> peers(isJoint(it) ? it.getOldPeersList() : it.getPeersList()))
             .orElse(List.of());
     return new MemberState(level, version, voters, pending);

@@ -121,7 +121,7 @@ final class EngineEvents {
   private void dispatch(Runnable call) {
     try {
       executor.execute(() -> guarded(call));
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       LOG.log(
           System.Logger.Level.ERROR,
           "A call to the engine''s listener was dropped: {0}",

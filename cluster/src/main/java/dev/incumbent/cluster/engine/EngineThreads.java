@@ -26,7 +26,7 @@ final class EngineThreads {
     }
     try {
       return executor.awaitTermination(boundMillis, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
     }

@@ -177,7 +177,7 @@ public final class EngineWarmUp {
 
     @Override
     public View view() {
-      return out -> {};
+      return _ -> {};
     }
 
     @Override

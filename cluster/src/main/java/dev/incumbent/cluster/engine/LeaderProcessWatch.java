@@ -120,7 +120,7 @@ final class LeaderProcessWatch implements AutoCloseable {
       for (Optional<Leader> next = awaitLeader(); next.isPresent(); next = awaitLeader()) {
         watch(next.get());
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       LOG.log(System.Logger.Level.DEBUG, "Stopped watching the leader's process");
     }
   }
@@ -147,7 +147,7 @@ final class LeaderProcessWatch implements AutoCloseable {
         }
         awaitEnd(socket);
       }
-    } catch (ConnectException refused) {
+    } catch (ConnectException _) {
       if (lastUp.equals(Optional.of(watched)) && isCurrent(watched)) {
         lastUp = Optional.empty();
         watcher.onGone(this, watched);

@@ -70,7 +70,7 @@ final class LogCheck {
     if (segments.isEmpty()) {
       return snapshotIndex;
     }
-    long expected = Math.min(segments.get(0).first(), snapshotIndex + 1);
+    long expected = Math.min(segments.getFirst().first(), snapshotIndex + 1);
     for (int i = 0; i < segments.size(); i++) {
       Segment segment = segments.get(i);
       if (segment.first() != expected) {
@@ -82,7 +82,7 @@ final class LogCheck {
     }
     if (expected <= snapshotIndex) {
       // The open segment ends before the snapshot. Ratis would append to it and leave a gap.
-      repairs.add(() -> deleteCovered(segments.get(segments.size() - 1)));
+      repairs.add(() -> deleteCovered(segments.getLast()));
     }
     return Math.max(expected - 1, snapshotIndex);
   }
@@ -344,7 +344,7 @@ final class LogCheck {
     private static Optional<LogEntryProto> parse(ByteBuffer body) {
       try {
         return Optional.of(LogEntryProto.parseFrom(body));
-      } catch (InvalidProtocolBufferException e) {
+      } catch (InvalidProtocolBufferException _) {
         return Optional.empty();
       }
     }

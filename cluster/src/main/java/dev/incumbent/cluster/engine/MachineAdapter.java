@@ -255,7 +255,7 @@ final class MachineAdapter extends BaseStateMachine {
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
     wiring.fail().accept(cause);
     // The failure has just been reported, so the JVM need not print it again.
-    Thread.currentThread().setUncaughtExceptionHandler((thread, end) -> {});
+    Thread.currentThread().setUncaughtExceptionHandler((_, _) -> {});
     throw new Error("the log cannot be written", cause);
   }
 

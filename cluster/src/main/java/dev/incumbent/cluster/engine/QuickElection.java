@@ -151,9 +151,9 @@ final class QuickElection implements LeaderProcessWatch.Watcher {
         CompletableFuture<Optional<TermIndex>> answer, long endNanos) {
       try {
         return answer.get(Math.max(0, endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
-      } catch (ExecutionException | TimeoutException e) {
+      } catch (ExecutionException | TimeoutException _) {
         return Optional.empty();
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
         return Optional.empty();
       }
@@ -170,7 +170,7 @@ final class QuickElection implements LeaderProcessWatch.Watcher {
       try {
         return Optional.of(
             TermIndex.valueOf(server.getServerRpc().requestVote(request).getLastEntry()));
-      } catch (IOException | RuntimeException e) {
+      } catch (IOException | RuntimeException _) {
         return Optional.empty();
       }
     }

@@ -265,10 +265,10 @@ public final class RaftEngine implements Engine {
         timer.schedule(() -> done.complete(false), timeout.toMillis(), TimeUnit.MILLISECONDS);
     try {
       control.execute(() -> transfer(toNodeId, timeout, done));
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       done.complete(false);
     }
-    return done.whenComplete((result, error) -> bound.cancel(false));
+    return done.whenComplete((_, _) -> bound.cancel(false));
   }
 
   private void transfer(
@@ -408,7 +408,7 @@ public final class RaftEngine implements Engine {
       events.close(CLOSE_BOUND_MILLIS);
       timer.shutdown();
       EngineThreads.awaitUnlessInside(timer, CLOSE_BOUND_MILLIS);
-      var _ = ended.thenAccept(done -> closeQuietly(directory));
+      var _ = ended.thenAccept(_ -> closeQuietly(directory));
       closed.complete(null);
     }
   }
@@ -423,9 +423,9 @@ public final class RaftEngine implements Engine {
       while (true) {
         try {
           return ended.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           interrupted = true;
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
           return false;
         }
       }
@@ -442,7 +442,7 @@ public final class RaftEngine implements Engine {
             () -> running.map(Running::server).ifPresent(RaftEngine::closeQuietly),
             task ->
                 ThreadStarts.soon(EngineThreads.factory(nodeId(), "close").newThread(task)::start))
-        .handle((done, error) -> true);
+        .handle((_, _) -> true);
   }
 
   private static void closeQuietly(AutoCloseable part) {

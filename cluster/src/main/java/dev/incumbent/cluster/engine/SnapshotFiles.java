@@ -127,7 +127,7 @@ final class SnapshotFiles {
 
   /** Checks the contents without using them. */
   void verify(Snapshot snapshot) throws IOException {
-    read(snapshot, in -> {});
+    read(snapshot, _ -> {});
   }
 
   /** Deletes older snapshots and what crashes left behind. */

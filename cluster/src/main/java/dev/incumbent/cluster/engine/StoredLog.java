@@ -61,7 +61,7 @@ public final class StoredLog {
     if (newest.isPresent()) {
       snapshots.verify(newest.get());
     }
-    return scan(newest, entry -> {});
+    return scan(newest, _ -> {});
   }
 
   /**
@@ -146,7 +146,7 @@ public final class StoredLog {
     try {
       LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(configuration));
       return !entry.hasConfigurationEntry() || entry.getTerm() != AppliedMembers.NO_TERM;
-    } catch (InvalidProtocolBufferException e) {
+    } catch (InvalidProtocolBufferException _) {
       return true;
     }
   }

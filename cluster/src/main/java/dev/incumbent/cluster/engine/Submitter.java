@@ -71,7 +71,7 @@ final class Submitter {
     Message message = Message.valueOf(UnsafeByteOperations.unsafeWrap(entry));
     CompletableFuture<SubmitOutcome> future = new CompletableFuture<>();
     CompletableFuture<SubmitOutcome> counted =
-        future.whenComplete((outcome, error) -> outstanding.decrementAndGet());
+        future.whenComplete((_, _) -> outstanding.decrementAndGet());
     queue.add(new Submission(message, System.nanoTime(), future));
     takeAll();
     return counted;

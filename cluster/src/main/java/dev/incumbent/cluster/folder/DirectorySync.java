@@ -54,7 +54,7 @@ public interface DirectorySync {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
       return true;
-    } catch (ClosedByInterruptException e) {
+    } catch (ClosedByInterruptException _) {
       return false;
     }
   }

@@ -44,12 +44,12 @@ public final class StartRefusals {
   public static void requireLocal(Address at, String use) {
     try (ServerSocket probe = new ServerSocket()) {
       probe.bind(new InetSocketAddress(at.host(), 0));
-    } catch (BindException e) {
+    } catch (BindException _) {
       throw refusal(
           "cannot listen on " + at + " for " + use + ": no network interface has this address",
           at.toString(),
           "wait until it is assigned, or specify another address of this machine");
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Another cause, which the caller reports.
     }
   }

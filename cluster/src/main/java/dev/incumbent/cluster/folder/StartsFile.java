@@ -68,7 +68,7 @@ final class StartsFile {
 
   /** Increments the marker of the current start. */
   void increment() throws IOException {
-    append(marks.get(marks.size() - 1).next());
+    append(marks.getLast().next());
   }
 
   /** Durably appends a marker, after compacting the file if it is full. */

@@ -31,7 +31,7 @@ final class StartRegister {
     }
     RandomId self = directory.identity().node();
     if (show.node().equals(self)) {
-      return self(show.starts().get(show.starts().size() - 1));
+      return self(show.starts().getLast());
     }
     return show.header().to().equals(self)
         ? vouch(show.node(), show.starts(), show.store())
@@ -89,7 +89,7 @@ final class StartRegister {
    */
   private FormReply self(RandomId newest) {
     List<RandomId> starts = directory.startsIncludingUnsaved();
-    RandomId own = starts.get(starts.size() - 1);
+    RandomId own = starts.getLast();
     return DataDirectory.hasMark(List.of(own), newest)
         ? new FormReply.CannotVouch(
             false, "the address of another node points to " + front() + " itself")
@@ -113,7 +113,7 @@ final class StartRegister {
       if (last.isPresent() && !DataDirectory.hasMark(starts, last.orElseThrow())) {
         return new FormReply.Copied(last.orElseThrow());
       }
-      RandomId newest = starts.get(starts.size() - 1);
+      RandomId newest = starts.getLast();
       if (store && !last.equals(Optional.of(newest))) {
         directory.storeStartOf(node, newest);
       }

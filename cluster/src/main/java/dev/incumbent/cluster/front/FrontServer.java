@@ -60,7 +60,7 @@ public final class FrontServer implements AutoCloseable {
         StreamListener peers,
         StreamListener members,
         Function<byte[], CompletionStage<byte[]>> form) {
-      this(sessions, peers, members, form, (stream, why) -> {});
+      this(sessions, peers, members, form, (_, _) -> {});
     }
 
     /** The services for sessions and members check each message themselves. */

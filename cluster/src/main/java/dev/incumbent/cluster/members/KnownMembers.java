@@ -67,7 +67,7 @@ final class KnownMembers {
       directory.lastStartOf(member.node()).ifPresent(mark -> marks.put(member.node(), mark));
     }
     List<RandomId> own = directory.starts();
-    marks.put(directory.identity().node(), own.get(own.size() - 1));
+    marks.put(directory.identity().node(), own.getLast());
     return marks;
   }
 }

@@ -67,7 +67,7 @@ final class LeaderReachability {
           host.self().front(),
           moves ? "transferring Raft leadership" : "no reachable majority can take over now");
     }
-    return moves ? Optional.of(reachable.get(0)) : Optional.empty();
+    return moves ? Optional.of(reachable.getFirst()) : Optional.empty();
   }
 
   private boolean leadsInSilence(Engine engine) {

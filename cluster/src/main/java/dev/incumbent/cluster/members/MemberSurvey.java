@@ -116,7 +116,7 @@ final class MemberSurvey {
                 || state == MemberList.Health.LOST
                 || (silent && node.isEmpty());
         node.filter(MemberMessage.Identity::bootstrapsAlone)
-            .ifPresent(it -> bootstrapAlone.add(member.front()));
+            .ifPresent(_ -> bootstrapAlone.add(member.front()));
       }
       if (settled || last) {
         return new Result(group, health, bootstrapAlone);

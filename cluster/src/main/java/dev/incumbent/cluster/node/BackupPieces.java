@@ -63,7 +63,7 @@ final class BackupPieces implements Iterator<Bytes> {
     }
     try {
       put(last, queue, abandoned);
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The reader is gone.
     }
   }

@@ -96,7 +96,7 @@ final class ListenPolicy {
     try {
       return Arrays.stream(InetAddress.getAllByName(host.host()))
           .allMatch(address -> address.isLoopbackAddress() == loopback);
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       return false;
     }
   }
@@ -140,7 +140,7 @@ final class ListenPolicy {
   private static InetAddress[] resolve(Address listen) {
     try {
       return InetAddress.getAllByName(listen.host());
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       throw refusal(listen, "cannot be resolved", "an address of this machine");
     }
   }

@@ -80,7 +80,7 @@ public final class Node implements CoordinatorSource, AutoCloseable {
     var _ =
         node.runtime
             .stopped()
-            .whenComplete((done, why) -> Optional.ofNullable(why).ifPresent(node::reportFailure));
+            .whenComplete((_, why) -> Optional.ofNullable(why).ifPresent(node::reportFailure));
     node.runtime.start();
     return node;
   }
@@ -185,7 +185,7 @@ public final class Node implements CoordinatorSource, AutoCloseable {
     try {
       runtime.ready().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
       return true;
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       return false;
     } catch (ExecutionException e) {
       if (e.getCause() instanceof IncumbentException refused) {

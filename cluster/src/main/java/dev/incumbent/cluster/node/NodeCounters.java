@@ -31,6 +31,6 @@ final class NodeCounters implements Counters {
 
   private AtomicLong value(String name) {
     AtomicLong known = values.get(name);
-    return known != null ? known : values.computeIfAbsent(name, n -> new AtomicLong());
+    return known != null ? known : values.computeIfAbsent(name, _ -> new AtomicLong());
   }
 }

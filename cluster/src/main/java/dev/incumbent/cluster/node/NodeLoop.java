@@ -219,7 +219,7 @@ final class NodeLoop implements AutoCloseable {
     if (Thread.currentThread() != thread && !turns.isHeldByCurrentThread()) {
       try {
         thread.join(CLOSE_MILLIS);
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

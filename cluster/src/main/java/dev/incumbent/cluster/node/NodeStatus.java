@@ -78,7 +78,7 @@ final class NodeStatus implements HostPorts.Status {
         self.member().node().toString(),
         self.member().front().toString(),
         status
-            .filter(s -> self.identity().get().isMember())
+            .filter(_ -> self.identity().get().isMember())
             .map(s -> role(s.role()))
             .orElse(NodeView.Role.FORMING),
         status.filter(s -> s.role() == EngineStatus.Role.LEADER_READY).isPresent(),

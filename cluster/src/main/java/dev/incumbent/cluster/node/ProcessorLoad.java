@@ -33,7 +33,7 @@ final class ProcessorLoad {
     try {
       List<String> lines = Files.readAllLines(STATISTICS);
       return Math.max(own, lines.stream().filter(it -> PROCESSOR.matcher(it).matches()).count());
-    } catch (IOException e) {
+    } catch (IOException _) {
       return own;
     }
   }

@@ -70,9 +70,9 @@ public record CredentialFiles(List<Path> paths) {
         }
         return new String(bytes, StandardCharsets.ISO_8859_1);
       }
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       throw unreadable(path, "does not exist. Create it with 'incumbent certs', or fix the path");
-    } catch (AccessDeniedException e) {
+    } catch (AccessDeniedException _) {
       throw unreadable(path, "is not readable. Give this user read access to it");
     } catch (IOException e) {
       throw unreadable(path, "cannot be read: " + e.getMessage());

@@ -81,7 +81,7 @@ public final class HandshakeGate implements AutoCloseable {
     Ticket ticket = new Ticket(source, close);
     ticket.deadline =
         Optional.of(timer.schedule(ticket::evict, TIME_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
-    bySource.computeIfAbsent(source, it -> new ArrayList<>()).add(ticket);
+    bySource.computeIfAbsent(source, _ -> new ArrayList<>()).add(ticket);
     size++;
     return Optional.of(ticket);
   }
@@ -94,10 +94,7 @@ public final class HandshakeGate implements AutoCloseable {
     return most.stream()
         .filter(ticket -> ticket.isIdle(now))
         .findFirst()
-        .or(() ->
-            most.size() > own.size() + 1
-                ? Optional.of(most.get(most.size() - 1))
-                : Optional.empty());
+        .or(() -> most.size() > own.size() + 1 ? Optional.of(most.getLast()) : Optional.empty());
   }
 
   private synchronized Optional<Step> nextStep() {
@@ -189,7 +186,7 @@ public final class HandshakeGate implements AutoCloseable {
         released = true;
         size--;
         bySource.computeIfPresent(
-            source, (it, tickets) -> tickets.remove(this) && tickets.isEmpty() ? null : tickets);
+            source, (_, tickets) -> tickets.remove(this) && tickets.isEmpty() ? null : tickets);
         deadline.ifPresent(it -> it.cancel(false));
         queued.ifPresent(step -> step.done().cancel(false));
         return true;

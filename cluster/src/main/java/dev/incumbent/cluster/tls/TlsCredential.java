@@ -77,7 +77,7 @@ final class TlsCredential {
     }
     List<X509Certificate> path = pathOf(leaf, all);
     chain = path.stream().filter(it -> !isSelfIssued(it)).toList();
-    issuerKey = path.get(path.size() - 1).getPublicKey();
+    issuerKey = path.getLast().getPublicKey();
     expiry = TrustedIssuers.earliestExpiry(path);
     issuers =
         new TrustedIssuers(
@@ -109,7 +109,7 @@ final class TlsCredential {
                   .formatted(found.isEmpty() ? "no" : "more than one", what)
               + " them. The CA's own file is not a credential");
     }
-    return found.get(0);
+    return found.getFirst();
   }
 
   private List<X509Certificate> authorities(List<PemBundle> parsed, X509Certificate leaf) {
@@ -147,7 +147,7 @@ final class TlsCredential {
     try {
       certificate.verify(issuer.getPublicKey());
       return true;
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException _) {
       return false;
     }
   }
@@ -176,7 +176,7 @@ final class TlsCredential {
 
   /** Throws unless another node with this credential would accept it. Also warms up TLS. */
   void requireNode() {
-    if (!Principal.of(chain.get(0)).isNode()) {
+    if (!Principal.of(chain.getFirst()).isNode()) {
       throw files.invalid(
           "lacks the node permission (the URI name incumbent:node). Use node.pem from"
               + " 'incumbent certs init'");
@@ -214,7 +214,7 @@ final class TlsCredential {
   }
 
   SessionOwner owner() {
-    return new SessionOwner(Principal.of(chain.get(0)).name());
+    return new SessionOwner(Principal.of(chain.getFirst()).name());
   }
 
   /**
@@ -223,8 +223,8 @@ final class TlsCredential {
    * skew.
    */
   boolean renews(TlsCredential old) {
-    X509Certificate leaf = chain.get(0);
-    X509Certificate before = old.chain.get(0);
+    X509Certificate leaf = chain.getFirst();
+    X509Certificate before = old.chain.getFirst();
     return leaf.getNotAfter().toInstant().isAfter(before.getNotAfter().toInstant())
         && leaf.getNotBefore().toInstant().plus(CLOCK_SKEW).isBefore(Instant.now())
         && issuerKey.equals(old.issuerKey)

@@ -103,7 +103,7 @@ final class TrustedIssuers {
     if (known != null && Instant.now().isBefore(known)) {
       return known;
     }
-    X509Certificate leaf = chain.get(0);
+    X509Certificate leaf = chain.getFirst();
     requireUsable(leaf);
     List<X509Certificate> path = pathOf(chain);
     for (X509Certificate certificate : path) {
@@ -124,7 +124,7 @@ final class TrustedIssuers {
             .map(it -> new TrustAnchor(it, null))
             .collect(Collectors.toSet());
     X509CertSelector target = new X509CertSelector();
-    target.setCertificate(chain.get(0));
+    target.setCertificate(chain.getFirst());
     try {
       PKIXBuilderParameters parameters = new PKIXBuilderParameters(anchors, target);
       parameters.setRevocationEnabled(false); // It would require a current list from every CA.
@@ -138,7 +138,7 @@ final class TrustedIssuers {
       return path;
     } catch (GeneralSecurityException e) {
       throw new CertificateException(
-          describe(chain.get(0)) + " is not signed by a trusted CA that is still valid", e);
+          describe(chain.getFirst()) + " is not signed by a trusted CA that is still valid", e);
     }
   }
 

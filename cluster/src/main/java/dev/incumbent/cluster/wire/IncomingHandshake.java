@@ -66,7 +66,7 @@ final class IncomingHandshake implements WireLoop.Watched {
         it.log("too many handshakes are in progress");
         it.close();
       }
-    } catch (IOException | RuntimeException | Error e) {
+    } catch (IOException | RuntimeException | Error _) {
       WireStream.closeQuietly(socket);
     }
   }
@@ -93,7 +93,7 @@ final class IncomingHandshake implements WireLoop.Watched {
         ticket
             .orElseThrow()
             .submit(this::step)
-            .whenComplete((done, failure) -> loop.execute(() -> afterStep(failure)));
+            .whenComplete((_, failure) -> loop.execute(() -> afterStep(failure)));
   }
 
   private ByteBuffer read(ByteBuffer into) throws IOException {
@@ -156,7 +156,7 @@ final class IncomingHandshake implements WireLoop.Watched {
       } else if (ticket.orElseThrow().release()) {
         stream.connected(socket, tls, ByteBuffer.allocate(0));
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       close();
     }
   }

@@ -198,7 +198,7 @@ final class SocketConnection implements WireLoop.Watched {
   void close() {
     try {
       channel.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       key.cancel();
     }
   }

@@ -74,7 +74,7 @@ public final class WireClient implements AutoCloseable {
     WireStream stream = WireStream.opening(running, limits, owner, service);
     try {
       connectors.execute(() -> connect(running, stream, owner, host, port));
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       stream.close();
     } catch (OutOfMemoryError e) {
       fail(running, stream, host, port, e); // No thread is available.
@@ -100,7 +100,7 @@ public final class WireClient implements AutoCloseable {
       InetSocketAddress address = address(host, port);
       try {
         connect(running, stream, owner, address, security.hasTls());
-      } catch (PlainPeerException e) {
+      } catch (PlainPeerException _) {
         connect(running, stream, owner, address, false);
       }
     } catch (SSLException e) {

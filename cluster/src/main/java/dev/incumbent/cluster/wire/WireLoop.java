@@ -204,7 +204,7 @@ final class WireLoop implements Closeable {
     if (Thread.currentThread() != thread) {
       try {
         thread.join(boundMillis);
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

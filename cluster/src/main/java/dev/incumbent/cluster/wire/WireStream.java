@@ -150,7 +150,7 @@ public final class WireStream {
         socketFull = true;
         connection.get().awaitWritable();
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       writeQueue.clear();
     }
   }
@@ -220,7 +220,7 @@ public final class WireStream {
   static void closeQuietly(SocketChannel channel) {
     try {
       channel.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The channel is discarded anyway.
     }
   }

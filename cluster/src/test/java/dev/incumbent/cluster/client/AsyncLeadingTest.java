@@ -27,7 +27,7 @@ class AsyncLeadingTest extends ScriptedCoordinator {
   @Test
   void leadsWithoutAThreadUntilItsStageCompletes() throws Exception {
     CompletableFuture<Void> work = new CompletableFuture<>();
-    AsyncLeaderTask task = held -> work;
+    AsyncLeaderTask task = _ -> work;
     Candidacy candidacy = coordinator.campaign(config().build(), task);
     Await.until("it leads", () -> candidacy.findLeadership().isPresent());
     Await.until("no thread is in its turn", () -> !hasThread());
@@ -44,7 +44,7 @@ class AsyncLeadingTest extends ScriptedCoordinator {
   @Test
   void aStageThatFailsIsReleasedAndFinishesWithItsFailure() {
     AsyncLeaderTask task =
-        held ->
+        _ ->
             CompletableFuture.runAsync(() -> {
               throw new IllegalStateException("no disk");
             });
@@ -54,7 +54,7 @@ class AsyncLeadingTest extends ScriptedCoordinator {
   @Test
   void aTaskThatThrowsOnStartFinishesWithThatException() {
     AsyncLeaderTask task =
-        held -> {
+        _ -> {
           throw new IOException("no disk");
         };
     assertFinishesWith(IOException.class, task);

@@ -60,7 +60,7 @@ class ClientConnectionsTest {
   }
 
   private static List<ServerMessage> received(List<byte[]> sent) throws InterruptedException {
-    int port = Ports.free(1).get(0);
+    int port = Ports.free(1).getFirst();
     BlockingQueue<ClientEvent> told = new LinkedBlockingQueue<>();
     StreamListener sending = new Sending(sent);
     ClientConnections connections =

@@ -35,7 +35,7 @@ class CoordinatorCallsTest extends ScriptedCoordinator {
     try {
       let.await();
       return true;
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       return false;
     }
   }
@@ -47,7 +47,7 @@ class CoordinatorCallsTest extends ScriptedCoordinator {
             coordinator
                 .store()
                 .get("k", Freshness.LINEARIZABLE)
-                .thenApply(read -> Thread.currentThread().getName()));
+                .thenApply(_ -> Thread.currentThread().getName()));
 
     assertThat(thread).doesNotStartWith("incumbent-client");
   }
@@ -77,7 +77,7 @@ class CoordinatorCallsTest extends ScriptedCoordinator {
           coordinator
               .store()
               .get("k", Freshness.STALE)
-              .thenApply(read -> Thread.currentThread() != here && waited(let));
+              .thenApply(_ -> Thread.currentThread() != here && waited(let));
     } while (blocked.isDone());
     return blocked;
   }

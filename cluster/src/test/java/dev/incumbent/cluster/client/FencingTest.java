@@ -32,7 +32,7 @@ class FencingTest extends ScriptedCoordinator {
 
     coordinator.campaign(
         config()
-            .fencedBy(fence("db", claim -> told.add("claim")))
+            .fencedBy(fence("db", _ -> told.add("claim")))
             .fencePredecessors(
                 FencingStep.must(noting("off"), LONG), FencingStep.bestEffort(noting("kill"), LONG))
             .build(),
@@ -60,7 +60,7 @@ class FencingTest extends ScriptedCoordinator {
     coordinator.campaign(
         config()
             .fencePredecessors(
-                FencingStep.must(action("off", target -> fail("no power switch")), LONG),
+                FencingStep.must(action("off", _ -> fail("no power switch")), LONG),
                 FencingStep.must(noting("kill"), LONG))
             .build(),
         new UntilStopped());
@@ -80,7 +80,7 @@ class FencingTest extends ScriptedCoordinator {
     coordinator.campaign(
         config()
             .fencePredecessors(
-                FencingStep.bestEffort(action("off", target -> fail("no power switch")), LONG),
+                FencingStep.bestEffort(action("off", _ -> fail("no power switch")), LONG),
                 FencingStep.must(noting("kill"), LONG))
             .build(),
         task);
@@ -96,10 +96,10 @@ class FencingTest extends ScriptedCoordinator {
     FencingAction slow =
         action(
             "slow",
-            target -> {
+            _ -> {
               try {
                 new CountDownLatch(1).await();
-              } catch (InterruptedException e) {
+              } catch (InterruptedException _) {
                 interrupted.countDown();
               }
             });
@@ -118,7 +118,7 @@ class FencingTest extends ScriptedCoordinator {
     while (latch.getCount() > 0) {
       try {
         latch.await();
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         told.add("interrupted");
       }
     }
@@ -132,7 +132,7 @@ class FencingTest extends ScriptedCoordinator {
     FencingAction stuck =
         action(
             "stuck",
-            target -> {
+            _ -> {
               begun.incrementAndGet();
               awaitUninterruptibly(let);
             });

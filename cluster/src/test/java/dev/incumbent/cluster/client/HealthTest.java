@@ -145,13 +145,13 @@ class HealthTest extends ScriptedCoordinator {
   @Test
   void c2_aSlowOrThrowingHealthObserverBlocksNothingElse() throws Exception {
     CountDownLatch let = new CountDownLatch(1);
-    coordinator.observeHealth(health -> {
+    coordinator.observeHealth(_ -> {
       throw new IllegalStateException("on purpose");
     });
-    coordinator.observeHealth(health -> {
+    coordinator.observeHealth(_ -> {
       try {
         let.await();
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     });
@@ -171,7 +171,7 @@ class HealthTest extends ScriptedCoordinator {
 
     Duration delay = Duration.ofMillis(300);
     long startNanos = System.nanoTime();
-    var unused = candidacy.handOverAfter(delay, new CandidateName("b"));
+    var _ = candidacy.handOverAfter(delay, new CandidateName("b"));
     Await.answer(candidacy.updateMetadata(Bytes.utf8("10.0.0.7")));
 
     assertThat(awaited(Operation.UpdateMetadata.class).metadata())
@@ -231,7 +231,7 @@ class HealthTest extends ScriptedCoordinator {
       if (blocks.get()) {
         try {
           let.await();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           Thread.currentThread().interrupt();
         }
       }

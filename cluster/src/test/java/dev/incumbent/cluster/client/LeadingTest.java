@@ -43,8 +43,7 @@ class LeadingTest extends ScriptedCoordinator {
   void c2_runsTheWorkOnAThreadOfTheCandidacys() throws Exception {
     CompletableFuture<String> thread = new CompletableFuture<>();
 
-    coordinator.campaign(
-        config().build(), held -> thread.complete(Thread.currentThread().getName()));
+    coordinator.campaign(config().build(), _ -> thread.complete(Thread.currentThread().getName()));
 
     assertThat(Await.answer(thread)).isEqualTo("incumbent-orders-a");
   }
@@ -91,7 +90,7 @@ class LeadingTest extends ScriptedCoordinator {
             .fencedBy(
                 fence(
                     "db",
-                    claim -> {
+                    _ -> {
                       if (claims.incrementAndGet() == 1) {
                         throw new IllegalStateException("the database is away");
                       }
@@ -109,7 +108,7 @@ class LeadingTest extends ScriptedCoordinator {
     CountDownLatch let = new CountDownLatch(1);
     coordinator.campaign(
         config().build(),
-        held -> {
+        _ -> {
           stuck.countDown();
           let.await();
         });

@@ -54,7 +54,7 @@ abstract class ScriptedCoordinator {
   /** The first operation of that kind, which may still be on its way. */
   final <T extends Operation> T awaited(Class<T> kind) {
     Await.until(kind.getSimpleName() + " has arrived", () -> !node.requested(kind).isEmpty());
-    return node.requested(kind).get(0);
+    return node.requested(kind).getFirst();
   }
 
   /** Waits until so many more have arrived. */

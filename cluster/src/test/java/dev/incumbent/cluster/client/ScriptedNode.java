@@ -50,7 +50,7 @@ final class ScriptedNode implements AutoCloseable {
     InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Keepalive patient = new Keepalive(Duration.ofMinutes(1), Duration.ofMinutes(1));
     try {
-      server = WireServer.start(loopback, service -> new Accepting(), patient);
+      server = WireServer.start(loopback, _ -> new Accepting(), patient);
     } catch (IOException e) {
       throw new IllegalStateException(e);
     }

@@ -17,10 +17,10 @@ class StaleClaimTest extends ScriptedCoordinator {
     coordinator.campaign(
         config()
             .fencedBy(
-                fence("a", claim -> refuse("a", 500)),
-                fence("b", claim -> refuse("b", 900)),
-                fence("c", claim -> told.add("c")),
-                fence("d", claim -> refuse("d", 700)))
+                fence("a", _ -> refuse("a", 500)),
+                fence("b", _ -> refuse("b", 900)),
+                fence("c", _ -> told.add("c")),
+                fence("d", _ -> refuse("d", 700)))
             .build(),
         new UntilStopped());
 
@@ -37,10 +37,10 @@ class StaleClaimTest extends ScriptedCoordinator {
     coordinator.campaign(
         config()
             .fencedBy(
-                fence("a", claim -> refuse("a", 500)),
+                fence("a", _ -> refuse("a", 500)),
                 fence(
                     "b",
-                    claim -> {
+                    _ -> {
                       throw Failure.rejected("token space", "c1/orders", "c2/orders").toException();
                     }))
             .build(),

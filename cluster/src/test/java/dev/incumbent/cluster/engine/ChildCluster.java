@@ -44,7 +44,7 @@ final class ChildCluster implements AutoCloseable {
         in.write(command + "\n");
         in.flush();
         return Objects.requireNonNullElse(out.readLine(), "");
-      } catch (IOException e) {
+      } catch (IOException _) {
         return "";
       }
     }

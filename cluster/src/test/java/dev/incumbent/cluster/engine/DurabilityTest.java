@@ -161,7 +161,7 @@ class DurabilityTest {
       Await.until(
           "the followers' syncs wait",
           () -> followers.stream().allMatch(id -> cluster.sync(id).waiting() > 0));
-      assertThat(writes.get(writes.size() - 1)).isNotDone();
+      assertThat(writes.getLast()).isNotDone();
       followers.forEach(id -> cluster.sync(id).release());
       assertThat(writes)
           .allSatisfy(
@@ -178,7 +178,7 @@ class DurabilityTest {
       sync.hold();
       List<CompletableFuture<SubmitOutcome>> writes = fillASegment(node);
       Await.until("the sync waits", () -> sync.waiting() > 0);
-      assertThat(writes.get(writes.size() - 1)).isNotDone();
+      assertThat(writes.getLast()).isNotDone();
       sync.release();
       assertThat(writes)
           .allSatisfy(write -> assertThat(write.join()).isInstanceOf(SubmitOutcome.Applied.class));
@@ -193,7 +193,7 @@ class DurabilityTest {
       cluster.stop("n1");
       Path log = cluster.group("n1").resolve("current/log_inprogress_0");
       assertThat(cluster.sync("n1").isForced(log)).isFalse();
-      var unused = cluster.start("n1");
+      var _ = cluster.start("n1");
       assertThat(cluster.sync("n1").isForced(log)).isTrue();
     }
   }
@@ -215,7 +215,7 @@ class DurabilityTest {
       cluster.sync("n1").fail();
       List<CompletableFuture<SubmitOutcome>> writes = fillASegment(node);
       Await.until("it fails", () -> !node.listener().calls("failure").isEmpty());
-      assertThat(writes.get(writes.size() - 1).join()).isNotInstanceOf(SubmitOutcome.Applied.class);
+      assertThat(writes.getLast().join()).isNotInstanceOf(SubmitOutcome.Applied.class);
       assertThat(node.engine().status().role()).isEqualTo(EngineStatus.Role.STOPPED);
     }
   }

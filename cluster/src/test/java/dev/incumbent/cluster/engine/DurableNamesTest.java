@@ -16,7 +16,7 @@ class DurableNamesTest {
   @TempDir Path directory;
 
   private final WatchedSync sync = new WatchedSync();
-  private final DurableNames names = new DurableNames(sync, file -> {});
+  private final DurableNames names = new DurableNames(sync, _ -> {});
 
   @Test
   void syncsADirectoryOnceUntilItChanges() throws IOException {

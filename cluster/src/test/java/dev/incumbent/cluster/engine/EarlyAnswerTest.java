@@ -125,7 +125,7 @@ class EarlyAnswerTest {
       Await.until(
           "n1 has entries that nobody else has, the last on its way to the disk",
           () -> {
-            List.of(toSecond, toThird).forEach(proxy -> proxy.rule(message -> true));
+            List.of(toSecond, toThird).forEach(proxy -> proxy.rule(_ -> true));
             Await.until("n1 leads", () -> leads(cluster, first));
             List.of(toSecond, toThird).forEach(proxy -> proxy.rule(m -> !m.hasEntries()));
             return hasWrittenAlone(cluster, first);

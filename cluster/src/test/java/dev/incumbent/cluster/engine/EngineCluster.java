@@ -106,7 +106,7 @@ final class EngineCluster implements AutoCloseable {
 
   /** The node's way to the disk. */
   WatchedSync sync(String id) {
-    return syncs.computeIfAbsent(id, unused -> new WatchedSync());
+    return syncs.computeIfAbsent(id, _ -> new WatchedSync());
   }
 
   EngineCluster startAll() {
@@ -122,7 +122,7 @@ final class EngineCluster implements AutoCloseable {
 
   private void startUnchecked(String id) {
     try {
-      var unused = start(id);
+      var _ = start(id);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -38,7 +38,7 @@ class FirstEntryTest {
       cluster.stop("n1");
 
       cluster.reachedBy("n2", cluster.raftPort("n2"));
-      var unused = cluster.start("n3");
+      var _ = cluster.start("n3");
       cluster.write("a");
       toFirst.rule(this::entriesComeAfterHeartbeats);
       Node back = cluster.start("n1");

@@ -22,7 +22,7 @@ class LeaderDiskTest {
   @CsvSource({"900, 3000", "1500, 1200", "4000, 1200", "999999, 1200"})
   void handsOverToHealthyFollowersInTime(long syncMillis, long boundMillis) {
     for (int period : ENTRY_PERIODS_MILLIS) {
-      assertThat(handOvers(period, now -> syncMillis, now -> 20).get(0)).isLessThan(boundMillis);
+      assertThat(handOvers(period, _ -> syncMillis, _ -> 20).getFirst()).isLessThan(boundMillis);
     }
   }
 
@@ -30,37 +30,37 @@ class LeaderDiskTest {
   @CsvSource({"5, 2", "250, 2", "900, 900", "900, 850", "1500, 1400", "1500, 400", "2, 4000"})
   void staysUnlessOnlyItsOwnDiskIsSlow(long ownMillis, long followersMillis) {
     for (int period : ENTRY_PERIODS_MILLIS) {
-      assertThat(handOvers(period, now -> ownMillis, now -> followersMillis)).isEmpty();
+      assertThat(handOvers(period, _ -> ownMillis, _ -> followersMillis)).isEmpty();
     }
   }
 
   @Test
   void countsTheWaitBehindAnEarlierSync() {
-    assertThat(handOvers(1, now -> 400, now -> 2)).isNotEmpty();
-    assertThat(handOvers(1_000, now -> 400, now -> 2)).isEmpty();
+    assertThat(handOvers(1, _ -> 400, _ -> 2)).isNotEmpty();
+    assertThat(handOvers(1_000, _ -> 400, _ -> 2)).isEmpty();
   }
 
   @Test
   void staysIfTheFollowersAloneAreNoMajority() {
-    assertThat(handOvers(330, now -> 1_500, now -> NEVER)).isEmpty();
-    assertThat(handOvers(330, now -> NEVER, now -> NEVER)).isEmpty();
+    assertThat(handOvers(330, _ -> 1_500, _ -> NEVER)).isEmpty();
+    assertThat(handOvers(330, _ -> NEVER, _ -> NEVER)).isEmpty();
   }
 
   @Test
   void toleratesOccasionalSlowSyncs() {
     for (int period : ENTRY_PERIODS_MILLIS) {
-      assertThat(handOvers(period, now -> now % 3_000 < 400 ? 900 : 2, now -> 2)).isEmpty();
+      assertThat(handOvers(period, now -> now % 3_000 < 400 ? 900 : 2, _ -> 2)).isEmpty();
     }
   }
 
   @Test
   void backsOff() {
-    assertThat(handOvers(1, now -> 1_500, now -> 2)).hasSize(4);
+    assertThat(handOvers(1, _ -> 1_500, _ -> 2)).hasSize(4);
   }
 
   @Test
   void keepsTryingToLeaveAHungDiskEvenForSlowFollowers() {
-    assertThat(handOvers(1, now -> NEVER, now -> 400)).hasSize(11);
+    assertThat(handOvers(1, _ -> NEVER, _ -> 400)).hasSize(11);
   }
 
   @Test

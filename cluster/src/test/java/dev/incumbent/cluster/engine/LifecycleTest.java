@@ -54,11 +54,11 @@ class LifecycleTest {
       List<CompletableFuture<SubmitOutcome>> writes =
           IntStream.range(0, 30)
               .mapToObj(
-                  i -> leader.engine().submit(bytes("x".repeat(500_000))).toCompletableFuture())
+                  _ -> leader.engine().submit(bytes("x".repeat(500_000))).toCompletableFuture())
               .toList();
       leader.engine().close();
       assertThat(writes).allSatisfy(outcome -> assertThat(outcome).isDone());
-      assertThat(writes.get(writes.size() - 1).join()).isNotInstanceOf(SubmitOutcome.Applied.class);
+      assertThat(writes.getLast().join()).isNotInstanceOf(SubmitOutcome.Applied.class);
     }
   }
 
@@ -169,7 +169,7 @@ class LifecycleTest {
       return true;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } catch (RejectedException e) {
+    } catch (RejectedException _) {
       return false;
     }
   }
@@ -177,7 +177,7 @@ class LifecycleTest {
   private static void submit(Node node, String line, int times) {
     byte[] entry = bytes(line);
     for (int i = 0; i < times; i++) {
-      var unused = node.engine().submit(entry);
+      var _ = node.engine().submit(entry);
     }
   }
 

@@ -34,7 +34,7 @@ class LogDamageTest {
     Path file = logWithUncommittedLastEntry();
     byte[] bytes = Files.readAllBytes(file);
     List<Integer> entries = entries(bytes);
-    int last = entries.get(entries.size() - 1);
+    int last = entries.getLast();
     Files.write(file, Arrays.copyOf(bytes, last + 7));
     assertThat(restartedLines()).containsExactly("a", "b", "c", "d");
   }
@@ -44,7 +44,7 @@ class LogDamageTest {
     Path file = logWithUncommittedLastEntry();
     byte[] bytes = Files.readAllBytes(file);
     List<Integer> entries = entries(bytes);
-    Arrays.fill(bytes, entries.get(entries.size() - 1) + 7, bytes.length, (byte) 0);
+    Arrays.fill(bytes, entries.getLast() + 7, bytes.length, (byte) 0);
     Files.write(file, Arrays.copyOf(bytes, bytes.length + 4096));
     assertThat(restartedLines()).containsExactly("a", "b", "c", "d");
   }
@@ -54,7 +54,7 @@ class LogDamageTest {
     Path file = logWithUncommittedLastEntry();
     byte[] bytes = Files.readAllBytes(file);
     List<Integer> entries = entries(bytes);
-    Files.write(file, Arrays.copyOf(bytes, entries.get(entries.size() - 1) + 1));
+    Files.write(file, Arrays.copyOf(bytes, entries.getLast() + 1));
     try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       cluster.write("f");
     }
@@ -66,7 +66,7 @@ class LogDamageTest {
     Path file = writtenLog();
     byte[] bytes = Files.readAllBytes(file);
     List<Integer> entries = entries(bytes);
-    byte[] torn = Arrays.copyOf(bytes, entries.get(entries.size() - 1) + 7);
+    byte[] torn = Arrays.copyOf(bytes, entries.getLast() + 7);
     Files.write(file, torn);
 
     assertThatThrownBy(restart()).hasMessageContaining("had committed entry 5");
@@ -130,7 +130,7 @@ class LogDamageTest {
     List<Integer> entries = entries(kept);
     byte[] following =
         Files.readAllBytes(only(older.resolve("..").normalize(), "log_inprogress_*"));
-    int first = entries(following).get(0);
+    int first = entries(following).getFirst();
     int end = endOf(following, List.of(first));
     try (FileChannel file = FileChannel.open(older, StandardOpenOption.WRITE)) {
       file.write(ByteBuffer.wrap(following, first, end - first), endOf(kept, entries));
@@ -144,7 +144,7 @@ class LogDamageTest {
     Path older = writtenInTwoFiles();
     byte[] bytes = Files.readAllBytes(older);
     List<Integer> entries = entries(bytes);
-    Files.write(older, Arrays.copyOf(bytes, entries.get(entries.size() - 1)));
+    Files.write(older, Arrays.copyOf(bytes, entries.getLast()));
     assertThatThrownBy(restart()).hasMessageContaining(older + " is damaged: it ends at entry");
   }
 
@@ -237,7 +237,7 @@ class LogDamageTest {
 
   /** Where the last of the entries ends. */
   private static int endOf(byte[] bytes, List<Integer> entries) {
-    int at = entries.get(entries.size() - 1);
+    int at = entries.getLast();
     int length = 0;
     int shift = 0;
     do {
@@ -252,7 +252,7 @@ class LogDamageTest {
       var matcher = directory.getFileSystem().getPathMatcher("glob:" + glob);
       List<Path> found = files.filter(file -> matcher.matches(file.getFileName())).toList();
       assertThat(found).hasSize(1);
-      return found.get(0);
+      return found.getFirst();
     }
   }
 }

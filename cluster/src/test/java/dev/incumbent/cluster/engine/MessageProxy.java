@@ -122,7 +122,7 @@ final class MessageProxy implements AutoCloseable {
   private final int target;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private volatile boolean cut;
-  private volatile Rule rule = message -> true;
+  private volatile Rule rule = _ -> true;
 
   MessageProxy(int target) throws IOException {
     this.target = target;
@@ -158,7 +158,7 @@ final class MessageProxy implements AutoCloseable {
     while (!listener.isClosed()) {
       try {
         connect(listener.accept());
-      } catch (IOException e) {
+      } catch (IOException _) {
         // Closed, or nobody listens there yet.
       }
     }
@@ -178,7 +178,7 @@ final class MessageProxy implements AutoCloseable {
       Map<Long, Message> asked = new ConcurrentHashMap<>();
       start(() -> forward(client, server, asked, false));
       start(() -> forward(server, client, asked, true));
-    } catch (IOException e) {
+    } catch (IOException _) {
       client.close();
     }
   }
@@ -206,7 +206,7 @@ final class MessageProxy implements AutoCloseable {
         ByteBuffer whole = ByteBuffer.allocate(Integer.BYTES + frame.capacity());
         out.write(whole.putInt(frame.capacity()).put(frame.array()).array());
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Reset or closed.
     }
   }

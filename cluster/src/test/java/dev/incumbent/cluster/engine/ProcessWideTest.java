@@ -30,7 +30,7 @@ class ProcessWideTest {
 
   @Test
   void leavesTheApplicationsHandlerOfUncaughtExceptionsAlone() throws IOException {
-    Thread.UncaughtExceptionHandler handler = (thread, error) -> {};
+    Thread.UncaughtExceptionHandler handler = (_, _) -> {};
     Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
     Thread.setDefaultUncaughtExceptionHandler(handler);
     try {

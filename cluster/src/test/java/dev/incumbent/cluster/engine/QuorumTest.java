@@ -140,7 +140,7 @@ class QuorumTest {
           "that was told",
           () -> {
             List<String> calls = alone.listener().calls("leader");
-            return calls.get(calls.size() - 1).startsWith("leader none");
+            return calls.getLast().startsWith("leader none");
           });
     }
   }
@@ -173,7 +173,7 @@ class QuorumTest {
       cluster.write("a");
       Node leader = cluster.leader();
       cluster.sync(leader.id()).holdLog();
-      var unused = leader.engine().submit("b".getBytes(StandardCharsets.UTF_8));
+      var _ = leader.engine().submit("b".getBytes(StandardCharsets.UTF_8));
       Await.until(
           "another leads",
           () ->

@@ -31,7 +31,7 @@ class RaftEngineTest {
     try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       Node node = cluster.leader();
       SubmitOutcome outcome = node.submit("a");
-      LineMachine.Line line = node.machine().lines().get(0);
+      LineMachine.Line line = node.machine().lines().getFirst();
       assertThat(outcome).isEqualTo(new SubmitOutcome.Applied(line.term(), line.index()));
       assertThat(node.engine().status().contact().ageNanos()).hasValue(0);
     }

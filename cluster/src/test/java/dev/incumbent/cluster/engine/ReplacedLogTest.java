@@ -48,7 +48,7 @@ class ReplacedLogTest {
       writeToAll(cluster, "b");
       Node next = cluster.leader();
       Node behind = cluster.other(next);
-      var unused = next.engine().snapshot().toCompletableFuture().join();
+      var _ = next.engine().snapshot().toCompletableFuture().join();
       cluster.stop(behind.id());
       cluster.stop(next.id());
 
@@ -72,7 +72,7 @@ class ReplacedLogTest {
       cluster.stop(behind);
       cluster.write("b");
       Node leader = cluster.leader();
-      var unused = leader.engine().snapshot().toCompletableFuture().join();
+      var _ = leader.engine().snapshot().toCompletableFuture().join();
       List.copyOf(cluster.nodes()).forEach(node -> cluster.stop(node.id()));
       copy(cluster.group(leader.id()).resolve("sm"), cluster.group(behind).resolve("sm"));
 
@@ -152,7 +152,7 @@ class ReplacedLogTest {
   private static void writeAlone(Node leader) {
     long before = leader.engine().status().log().last();
     for (int i = 0; i < ALONE; i++) {
-      var unused = leader.engine().submit("lost".getBytes(StandardCharsets.UTF_8));
+      var _ = leader.engine().submit("lost".getBytes(StandardCharsets.UTF_8));
     }
     assertThat(leader.engine().status().log().last()).isEqualTo(before + ALONE);
   }

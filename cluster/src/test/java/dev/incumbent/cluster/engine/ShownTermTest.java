@@ -29,7 +29,7 @@ final class ShownTermTest {
       assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
 
       cluster.stop(leader.id());
-      long unused = termIn(pipe);
+      long _ = termIn(pipe);
       long shown = watched.engine().status().term();
 
       assertThat(shown).isPositive().isLessThanOrEqualTo(termIn(vote));

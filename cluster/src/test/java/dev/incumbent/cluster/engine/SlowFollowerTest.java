@@ -100,7 +100,7 @@ class SlowFollowerTest {
       log.await("WARNING sending data to 127.0.0.1:" + proxy.port() + " keeps failing");
       assertThat(attemptsByTerm.values()).isNotEmpty().allMatch(it -> it <= maxAttempts);
       assertThat(heartbeats).hasValueGreaterThan(HEARTBEATS);
-      proxy.rule(message -> true);
+      proxy.rule(_ -> true);
       Await.until("it catches up", () -> follower.machine().texts().contains("b"));
     }
   }
@@ -203,7 +203,7 @@ class SlowFollowerTest {
       cluster.write(LARGE);
     }
     for (String id : List.of("n1", "n2")) {
-      var unused = cluster.node(id).engine().snapshot().toCompletableFuture().join();
+      var _ = cluster.node(id).engine().snapshot().toCompletableFuture().join();
     }
     Await.until(
         "the beginning of the log is deleted",

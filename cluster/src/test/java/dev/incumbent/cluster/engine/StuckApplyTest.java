@@ -21,7 +21,7 @@ class StuckApplyTest {
       stuck.machine().beforeApply(resumed::join);
       var clients = Executors.newSingleThreadScheduledExecutor();
       try {
-        var unused =
+        var _ =
             clients.scheduleWithFixedDelay(
                 () -> stuck.engine().submit(new byte[] {'a'}),
                 0,

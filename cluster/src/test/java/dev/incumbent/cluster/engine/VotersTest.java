@@ -92,10 +92,10 @@ class VotersTest {
         return !withheld.get();
       });
       cluster.startAll().write("before");
-      var unused = begin(cluster, cluster.peers("n1"), cluster.peers("n1", "n2"));
+      var _ = begin(cluster, cluster.peers("n1"), cluster.peers("n1", "n2"));
       Await.until("only the leader has the new configuration", withheld::get);
       cluster.ids().forEach(cluster::stop);
-      proxy.rule(message -> true);
+      proxy.rule(_ -> true);
 
       cluster.startAll().write("after");
 
@@ -119,13 +119,13 @@ class VotersTest {
       Await.answer(first.voters().announce(Optional.empty()));
       Await.answer(first.snapshot());
       long term = first.status().term();
-      var unused = first.voters().change(cluster.peers("n1"), cluster.peers("n1", "n2"));
+      var _ = first.voters().change(cluster.peers("n1"), cluster.peers("n1", "n2"));
       // Ratis lets it win once without votes, and it then needs the new node.
       Await.until(
           "it has led again",
           () -> first.status().term() > term && first.status().role() == EngineStatus.Role.LEADER);
       Await.until("it has stepped down", () -> first.status().role() != EngineStatus.Role.LEADER);
-      proxy.rule(message -> true);
+      proxy.rule(_ -> true);
 
       cluster.write("after");
 
@@ -155,7 +155,7 @@ class VotersTest {
         cluster.ids().forEach(cluster::stop);
         cluster.startAll();
       }
-      proxy.rule(message -> true);
+      proxy.rule(_ -> true);
 
       cluster.write("after");
 
@@ -191,7 +191,7 @@ class VotersTest {
       cluster.stop("n1");
       LineMachine machine = new LineMachine();
 
-      var unused =
+      var _ =
           new StoredLog(cluster.folder("n1"), cluster.config("n1").group().groupId())
               .replay(machine);
 

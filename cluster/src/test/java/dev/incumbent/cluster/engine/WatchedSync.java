@@ -90,7 +90,7 @@ final class WatchedSync implements DirectorySync {
     while (condition.getAsBoolean()) {
       try {
         wait();
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         interrupted = true;
       }
     }
@@ -178,7 +178,7 @@ final class WatchedSync implements DirectorySync {
   private static Object key(Path file) {
     try {
       return Files.getAttribute(file, "unix:ino");
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       // The log's thread renames and deletes files at any time, so checking first would not help.
       return "gone";
     } catch (IOException e) {

@@ -30,7 +30,7 @@ class WatchedSyncTest {
     try {
       while (!renames.isDone()) {
         // Reads the file's identity as a sync does, without the cost of one.
-        var unused = sync.isDurable(open);
+        var _ = sync.isDurable(open);
       }
     } finally {
       renames.get();

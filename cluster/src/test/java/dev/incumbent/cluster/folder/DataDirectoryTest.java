@@ -67,7 +67,7 @@ class DataDirectoryTest {
       assertThat(first).hasSize(1);
     }
     try (DataDirectory folder = open()) {
-      assertThat(folder.starts()).hasSize(2).startsWith(first.get(0)).doesNotHaveDuplicates();
+      assertThat(folder.starts()).hasSize(2).startsWith(first.getFirst()).doesNotHaveDuplicates();
     }
   }
 
@@ -177,11 +177,11 @@ class DataDirectoryTest {
     RandomId first;
     RandomId last;
     try (DataDirectory folder = open()) {
-      first = folder.starts().get(0);
+      first = folder.starts().getFirst();
       folder.moveMark();
       folder.moveMark();
       assertThat(folder.starts()).hasSize(1).doesNotContain(first);
-      last = folder.starts().get(0);
+      last = folder.starts().getFirst();
       assertThat(DataDirectory.hasMark(folder.starts(), first)).isTrue();
       assertThat(DataDirectory.hasMark(List.of(first), last)).as("in an older copy").isFalse();
     }
@@ -211,7 +211,7 @@ class DataDirectoryTest {
   @Test
   void refusesAFileSystemThatCannotSyncDirectories() {
     DirectorySync failing =
-        directory -> {
+        _ -> {
           throw new IOException("not supported");
         };
     assertThatThrownBy(() -> DataDirectory.open(path(), counting, failing))
@@ -236,7 +236,7 @@ class DataDirectoryTest {
           };
       try {
         DataDirectory.open(dir, counting, failing).close();
-      } catch (IOException | RejectedException e) {
+      } catch (IOException | RejectedException _) {
         failed++;
       }
       try (DataDirectory opened = DataDirectory.open(dir, counting)) {

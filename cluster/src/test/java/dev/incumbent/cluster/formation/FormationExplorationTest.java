@@ -19,7 +19,7 @@ class FormationExplorationTest {
   private static void assertFormed(FormationWorld world, String schedule) {
     assertThat(world.settles()).as(schedule).isTrue();
     assertThat(world.groups()).as(schedule).hasSize(1);
-    FormedCluster group = world.groups().get(0);
+    FormedCluster group = world.groups().getFirst();
     assertThat(world.holders(group)).as(schedule).isEqualTo(world.nodes.size());
   }
 

@@ -88,7 +88,7 @@ class FormationTest {
       decider.failed(front(1));
       lines.add(said(decider.failed(front(2))));
     }
-    assertThat(lines.get(0)).isNotEmpty();
+    assertThat(lines.getFirst()).isNotEmpty();
     assertThat(lines.subList(1, 3)).containsOnly("");
   }
 

@@ -77,13 +77,13 @@ class FrontServerTest {
 
   @BeforeEach
   void listen() throws IOException {
-    port = Ports.free(1).get(0);
+    port = Ports.free(1).getFirst();
     server = start(port, PATIENT);
   }
 
   private void listenImpatiently() {
     server.close();
-    port = Ports.free(1).get(0);
+    port = Ports.free(1).getFirst();
     server = start(port, SHORT);
   }
 

@@ -27,7 +27,7 @@ class PeerChannelsTest {
 
   @BeforeEach
   void listen() throws IOException {
-    port = Ports.free(1).get(0);
+    port = Ports.free(1).getFirst();
     server = start(port);
   }
 
@@ -57,7 +57,7 @@ class PeerChannelsTest {
     try (PeerChannels peers = new PeerChannels();
         TcpProxy silent = new TcpProxy(port)) {
       silent.fallSilent();
-      assertThat(call(peers, Ports.free(1).get(0), new byte[] {1, 1}))
+      assertThat(call(peers, Ports.free(1).getFirst(), new byte[] {1, 1}))
           .startsWith("cannot connect to");
       assertThat(call(peers, silent.port(), new byte[] {1, 1}))
           .isEqualTo("no response within 1000 ms");
@@ -87,7 +87,7 @@ class PeerChannelsTest {
   /** A peer that comes up is reached at once, whatever back-off its absence had earned. */
   @Test
   void reachesAPeerThatComesUpLate() throws Exception {
-    int late = Ports.free(1).get(0);
+    int late = Ports.free(1).getFirst();
     try (PeerChannels peers = new PeerChannels()) {
       for (int i = 0; i < 5; i++) {
         assertThat(call(peers, late, new byte[] {1, 1})).startsWith("cannot connect to");

@@ -151,16 +151,16 @@ class FrameAccessTest {
         RawStream.tls(
             new PemBundle(
                 List.of(foreign.key()),
-                List.of(foreign.certificate(), ca.roots().get(0)),
+                List.of(foreign.certificate(), ca.roots().getFirst()),
                 List.of()),
-            ca.roots().get(0)));
+            ca.roots().getFirst()));
     PemBundle empty = new PemBundle(List.of(), List.of(), List.of());
-    credentials.put("no-certificate", RawStream.tls(empty, ca.roots().get(0)));
+    credentials.put("no-certificate", RawStream.tls(empty, ca.roots().getFirst()));
     credentials.put("plain", SocketFactory.getDefault());
   }
 
   private void add(CertificateAuthority ca, String name, String pem) throws Exception {
-    credentials.put(name, RawStream.tls(PemBundle.parse(pem), ca.roots().get(0)));
+    credentials.put(name, RawStream.tls(PemBundle.parse(pem), ca.roots().getFirst()));
   }
 
   private void lead(String uri) throws Exception {
@@ -186,7 +186,7 @@ class FrameAccessTest {
   private static List<Row> messages() {
     return List.of(
         // Every stream starts with these two.
-        new Row(ClientMessage.Hello.class, ALL, id -> new ClientMessage.Unobserve(1)),
+        new Row(ClientMessage.Hello.class, ALL, _ -> new ClientMessage.Unobserve(1)),
         new Row(ClientMessage.Attach.class, ALL, id -> new ClientMessage.Attach(id, 2, 0)),
         new Row(ClientMessage.Open.class, WRITERS, id -> new ClientMessage.Open(id, 1, 5_000, "x")),
         new Row(ClientMessage.Renew.class, ALL, id -> new ClientMessage.Renew(id, 1, 0)),
@@ -194,8 +194,8 @@ class FrameAccessTest {
         new Row(
             ClientMessage.Observe.class,
             ALL,
-            id -> new ClientMessage.Observe(1, List.of(), Optional.empty())),
-        new Row(ClientMessage.Unobserve.class, ALL, id -> new ClientMessage.Unobserve(1)),
+            _ -> new ClientMessage.Observe(1, List.of(), Optional.empty())),
+        new Row(ClientMessage.Unobserve.class, ALL, _ -> new ClientMessage.Unobserve(1)),
         read(ALL, new Query.Election(ORDERS)),
         read(ALL, new Query.Elections("", "", 10)),
         read(ALL, new Query.Notable(10)),
@@ -236,7 +236,7 @@ class FrameAccessTest {
   private List<Row> memberRequests() {
     Optional<Address> none = Optional.empty();
     Optional<Address> stranger = Optional.of(Address.parse("127.0.0.1:" + ports.get(1)));
-    RandomId self = group.members().get(0).node();
+    RandomId self = group.members().getFirst().node();
     return List.of(
         member(ALL, new MemberMessage.Probe(Optional.empty())),
         member(NODES, new MemberMessage.Probe(Optional.of(group))),
@@ -251,7 +251,7 @@ class FrameAccessTest {
   }
 
   private static Row read(List<String> allowed, Query query) {
-    return new Row(query.getClass(), allowed, id -> new ClientMessage.Read(1, query, true));
+    return new Row(query.getClass(), allowed, _ -> new ClientMessage.Read(1, query, true));
   }
 
   private static Row change(List<String> allowed, Operation operation) {
@@ -265,14 +265,14 @@ class FrameAccessTest {
   }
 
   private static Row member(List<String> allowed, MemberMessage message) {
-    return new Row(message.getClass(), allowed, id -> message);
+    return new Row(message.getClass(), allowed, _ -> message);
   }
 
   private List<Row> matrix() {
     List<Row> services =
         List.of(
-            new Row(WireService.class, NODES, id -> WireService.PEER),
-            new Row(WireService.class, NODES, id -> WireService.FORM));
+            new Row(WireService.class, NODES, _ -> WireService.PEER),
+            new Row(WireService.class, NODES, _ -> WireService.FORM));
     return Stream.of(messages(), operations(), memberRequests(), services)
         .flatMap(List::stream)
         .toList();
@@ -352,7 +352,7 @@ class FrameAccessTest {
   }
 
   private RawStream open(String name, WireService service) throws Exception {
-    return new RawStream(credentials.get(name), ports.get(0), service);
+    return new RawStream(credentials.get(name), ports.getFirst(), service);
   }
 
   private Outcome send(String name, SessionId session, Object request) throws Exception {

@@ -163,7 +163,7 @@ class MemberChangesTest {
       Node successor = cluster.join(3);
       List<String> members = Stream.of(0, 1, 2).map(it -> cluster.node(it).id()).toList();
       // The successor fails when it has caught up, before it acknowledges the joint configuration.
-      voting.setFilter(line -> {
+      voting.setFilter(_ -> {
         String thread = Thread.currentThread().getName();
         if (thread.contains(successor.id())) {
           new Thread(successor::close).start();

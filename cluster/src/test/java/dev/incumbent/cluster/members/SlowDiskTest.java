@@ -75,7 +75,7 @@ class SlowDiskTest {
     long before = electionsWonByOthers();
     slowDown(800);
 
-    processes.get(0).destroyForcibly();
+    processes.getFirst().destroyForcibly();
 
     Await.until("another node leads", () -> electionsWonByOthers() > before);
   }

@@ -46,7 +46,7 @@ final class WriteLoad implements AutoCloseable {
                 "load",
                 Optional.of(ChangingCluster.BOUND)));
     CompletableFuture<Leadership> granted = new CompletableFuture<>();
-    var unused =
+    var _ =
         coordinator.campaign(
             CampaignConfig.of(new ElectionName("load"), new CandidateName("writer")).build(),
             it -> {

@@ -68,7 +68,7 @@ class BackupPiecesTest {
   @Test
   void reportsThatASnapshotCannotBeWritten() {
     BackupPieces pieces =
-        BackupPieces.of(out -> {
+        BackupPieces.of(_ -> {
           throw new IOException("no more");
         });
     assertThatThrownBy(pieces::hasNext)

@@ -80,8 +80,8 @@ class CandidateFeaturesTest {
         leads.get(60, TimeUnit.SECONDS);
 
         ElectionView view = view(coordinator);
-        assertThat(view.history().get(0).candidate()).isEqualTo(LOW);
-        assertThat(view.history().get(0).reason()).isEqualTo(EndReason.HANDED_OVER);
+        assertThat(view.history().getFirst().candidate()).isEqualTo(LOW);
+        assertThat(view.history().getFirst().reason()).isEqualTo(EndReason.HANDED_OVER);
         assertThat(view.holder().orElseThrow().metadata()).isEqualTo(Bytes.utf8("10.0.0.7"));
         high.updateMetadata(Bytes.utf8("10.0.0.8")).toCompletableFuture().get(30, TimeUnit.SECONDS);
         assertThat(view(coordinator).holder().orElseThrow().metadata())
@@ -105,7 +105,7 @@ class CandidateFeaturesTest {
 
         lead(coordinator, HIGH);
 
-        assertThat(view(coordinator).history().get(0).reason()).isEqualTo(EndReason.RESIGNED);
+        assertThat(view(coordinator).history().getFirst().reason()).isEqualTo(EndReason.RESIGNED);
       }
     }
   }

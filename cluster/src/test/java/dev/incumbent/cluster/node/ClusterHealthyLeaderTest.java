@@ -92,9 +92,9 @@ final class ClusterHealthyLeaderTest {
       List<String> peers = arguments.subList(1, arguments.size());
       List<Node> nodes = new ArrayList<>();
       for (String peer : peers) {
-        nodes.add(start(peer, Path.of(arguments.get(0), "node-" + nodes.size()), peers));
+        nodes.add(start(peer, Path.of(arguments.getFirst(), "node-" + nodes.size()), peers));
       }
-      try (Coordinator local = nodes.get(0).connect(ClientConfig.of("local"));
+      try (Coordinator local = nodes.getFirst().connect(ClientConfig.of("local"));
           Coordinator remote = Leading.connect("incumbent://" + String.join(",", peers))) {
         BlockedCommonPool.elect(local, remote, local.store().asFence());
       }

@@ -58,7 +58,7 @@ final class DiskSpaceTest {
     DiskSpace disk = look();
 
     assertThat(failures).hasSize(1);
-    Throwable why = disk.explain(new UncheckedIOException((IOException) failures.get(0)));
+    Throwable why = disk.explain(new UncheckedIOException((IOException) failures.getFirst()));
     assertThat(why)
         .isInstanceOf(RejectedException.class)
         .hasMessageContainingAll(

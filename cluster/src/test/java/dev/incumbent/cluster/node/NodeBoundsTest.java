@@ -47,7 +47,7 @@ class NodeBoundsTest {
   private static final int LONG_QUEUE = 4;
   private static final int WINDOW = 16;
 
-  private final Address address = new Address("127.0.0.1", Ports.free(1).get(0));
+  private final Address address = new Address("127.0.0.1", Ports.free(1).getFirst());
   private final FormedCluster.Member self =
       new FormedCluster.Member(new RandomId(0, 1), address, new Address("127.0.0.1", 1));
   private final FormedCluster group =
@@ -66,7 +66,7 @@ class NodeBoundsTest {
   private final NodeServices services =
       NodeServices.begin(
           new NodeStatus.Self(
-              () -> new NodeIdentity(self.node(), Optional.of(group)), false, gauges -> {}),
+              () -> new NodeIdentity(self.node(), Optional.of(group)), false, _ -> {}),
           Duration.ZERO,
           EMPTY,
           sources,

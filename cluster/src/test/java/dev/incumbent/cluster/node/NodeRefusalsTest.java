@@ -103,8 +103,8 @@ class NodeRefusalsTest {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       assertStarts(cluster);
       NodeConfig second =
-          NodeConfig.of("127.0.0.1:" + Ports.free(1).get(0), cluster.folder(0))
-              .raftPort(Ports.free(1).get(0))
+          NodeConfig.of("127.0.0.1:" + Ports.free(1).getFirst(), cluster.folder(0))
+              .raftPort(Ports.free(1).getFirst())
               .build();
       assertThatThrownBy(() -> Node.start(second))
           .isInstanceOf(RejectedException.class)
@@ -180,7 +180,7 @@ class NodeRefusalsTest {
 
     @Override
     public View view() {
-      return out -> {};
+      return _ -> {};
     }
 
     @Override

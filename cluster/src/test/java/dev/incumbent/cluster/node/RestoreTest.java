@@ -139,7 +139,7 @@ class RestoreTest {
     assertThat(before.holder()).isEmpty();
     assertThat(before.conditions().heldOff()).isTrue();
     assertThat(before.history()).hasSize(1);
-    assertThat(before.history().get(0).reason()).isEqualTo(EndReason.RESTORED);
+    assertThat(before.history().getFirst().reason()).isEqualTo(EndReason.RESTORED);
 
     Leadership leadership = lead(coordinator, "carl", ORDERS);
 
@@ -365,7 +365,7 @@ class RestoreTest {
         CampaignConfig.of(election, new CandidateName(name))
             .revocation(Revocation.AFTER_LEASE)
             .build();
-    Candidacy unused =
+    Candidacy _ =
         coordinator.campaign(
             config,
             leadership -> {

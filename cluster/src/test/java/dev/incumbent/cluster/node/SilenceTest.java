@@ -50,7 +50,7 @@ class SilenceTest {
       try (TestSession silent = new TestSession(1, cluster.addresses()).open();
           TestSession other = new TestSession(2, cluster.addresses()).open()) {
         SessionEvent.Granted grant = silent.lead("nightly", Revocation.ON_SUSPICION);
-        var unused = every(clock, other::renew);
+        var _ = every(clock, other::renew);
         Optional<SessionEvent> end = Optional.empty();
         // A starved node steps down, and whoever leads anew has to learn the renewals first.
         for (int round = 0; round < ROUNDS && end.isEmpty(); round++) {

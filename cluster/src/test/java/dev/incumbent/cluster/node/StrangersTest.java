@@ -59,7 +59,7 @@ class StrangersTest {
   /** Returns once the cluster knows of a candidate, which takes entries in its log. */
   private static void stand(Coordinator coordinator) throws Exception {
     ElectionName election = new ElectionName("orders");
-    Candidacy unused =
+    Candidacy _ =
         coordinator.campaign(
             CampaignConfig.of(election, new CandidateName("anna")).build(),
             leadership -> leadership.stopSignal().await());
@@ -87,6 +87,6 @@ class StrangersTest {
       }
     }
     Path file = Files.write(directory.resolve("backup"), backup.toArray());
-    var unused = Restore.prepare(file, data);
+    var _ = Restore.prepare(file, data);
   }
 }

@@ -75,7 +75,7 @@ class StuckLeaderTest {
     long term = view().term();
     onLoop(resumed::join);
     for (int i = 0; i < 30; i++) {
-      var unused = leader.status().thenRun(StuckLeaderTest::work);
+      var _ = leader.status().thenRun(StuckLeaderTest::work);
     }
     resumed.complete(null);
 
@@ -106,7 +106,7 @@ class StuckLeaderTest {
   private void onLoop(Runnable task) throws Exception {
     Thread caller = Thread.currentThread();
     CompletableFuture<Boolean> started = new CompletableFuture<>();
-    var unused =
+    var _ =
         leader
             .status()
             .thenRun(() -> {
@@ -139,7 +139,7 @@ class StuckLeaderTest {
     CountDownLatch elected = new CountDownLatch(1);
     client.campaign(
         CampaignConfig.of(new ElectionName(election), new CandidateName("a")).build(),
-        leadership -> elected.countDown());
+        _ -> elected.countDown());
     Await.until(elected);
   }
 }

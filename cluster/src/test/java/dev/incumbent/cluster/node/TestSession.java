@@ -143,7 +143,7 @@ final class TestSession implements AutoCloseable {
   /** The election as the leader knows it, linearizable. */
   ElectionView election(String name) throws InterruptedException {
     Answer answer = read(main, new Query.Election(new ElectionName(name)));
-    return ((Answer.Elections) answer).views().get(0);
+    return ((Answer.Elections) answer).views().getFirst();
   }
 
   String get(String key) throws InterruptedException {

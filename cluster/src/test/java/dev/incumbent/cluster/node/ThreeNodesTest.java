@@ -112,7 +112,7 @@ class ThreeNodesTest {
         while (view.holder().isPresent()) {
           view = onlooker.election("nightly");
         }
-        assertThat(view.history().get(0).reason()).isEqualTo(EndReason.CRASHED);
+        assertThat(view.history().getFirst().reason()).isEqualTo(EndReason.CRASHED);
       }
     }
   }

@@ -199,7 +199,7 @@ class TlsClusterTest {
 
   private static Leadership lead(Coordinator client) throws Exception {
     CompletableFuture<Leadership> led = new CompletableFuture<>();
-    Candidacy unused =
+    Candidacy _ =
         client.campaign(
             CampaignConfig.of(ORDERS, new CandidateName("anna")).build(),
             leadership -> {
@@ -217,7 +217,7 @@ class TlsClusterTest {
                 client
                     .elections()
                     .find(ORDERS, Freshness.LINEARIZABLE)
-                    .handle((read, failure) -> failure == null)));
+                    .handle((_, failure) -> failure == null)));
   }
 
   /** The call fails although it has no timeout. */

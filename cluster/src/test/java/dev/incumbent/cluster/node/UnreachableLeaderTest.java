@@ -45,7 +45,7 @@ class UnreachableLeaderTest {
       try (ServerSocket free = new ServerSocket(raftPort, 1, InetAddress.getLoopbackAddress())) {
         firewall.raft.leadTo(free.getLocalPort());
         return firewall;
-      } catch (IOException | IllegalArgumentException e) {
+      } catch (IOException | IllegalArgumentException _) {
         firewall.close();
         return open();
       }
@@ -77,7 +77,7 @@ class UnreachableLeaderTest {
     for (Node node : nodes) {
       assertThat(node.awaitReady(TestCluster.BOUND)).isTrue();
     }
-    nodes.get(0).members().moveLeader(addresses.get(0));
+    nodes.getFirst().members().moveLeader(addresses.getFirst());
   }
 
   @AfterEach
@@ -90,8 +90,8 @@ class UnreachableLeaderTest {
   void l2_handsOverOnceNothingCanConnectToIt() throws Exception {
     assertKeepsItsRole(() -> true);
 
-    firewalls.get(0).front().fallSilent();
-    firewalls.get(0).raft().fallSilent();
+    firewalls.getFirst().front().fallSilent();
+    firewalls.getFirst().raft().fallSilent();
 
     Await.until("another node leads", () -> view(1).ready() || view(2).ready());
     try (Coordinator client = Leading.connect("incumbent://" + String.join(",", addresses))) {
@@ -108,9 +108,9 @@ class UnreachableLeaderTest {
 
   @Test
   void keepsItsRoleWhileAClientReachesIt() throws Exception {
-    try (TestSession session = new TestSession(1, List.of(firewalls.get(0).bind())).open()) {
-      var unused = session.put(session.lead("orders", Revocation.AFTER_LEASE), "key", "value");
-      firewalls.get(0).front().cut();
+    try (TestSession session = new TestSession(1, List.of(firewalls.getFirst().bind())).open()) {
+      var _ = session.put(session.lead("orders", Revocation.AFTER_LEASE), "key", "value");
+      firewalls.getFirst().front().cut();
 
       assertKeepsItsRole(() -> session.get("key").equals("value"));
     }

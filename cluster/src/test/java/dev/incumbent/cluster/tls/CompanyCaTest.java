@@ -162,14 +162,14 @@ class CompanyCaTest {
         WireServer server =
             WireServer.start(
                 any,
-                service -> {
+                _ -> {
                   throw new AssertionError();
                 },
                 keepalive,
                 web);
         SocketChannel socket =
             SocketChannel.open(new InetSocketAddress(any.getAddress(), server.port()))) {
-      assertThatThrownBy(() -> web.connect(socket, why -> {}))
+      assertThatThrownBy(() -> web.connect(socket, _ -> {}))
           .hasMessageContaining("'web' lacks the node permission");
     }
   }

@@ -38,7 +38,7 @@ public final class RawStream implements AutoCloseable {
     store.setCertificateEntry("ca", ca);
     if (!credential.keys().isEmpty()) {
       Certificate[] chain = credential.certificates().toArray(Certificate[]::new);
-      store.setKeyEntry("key", credential.keys().get(0), password, chain);
+      store.setKeyEntry("key", credential.keys().getFirst(), password, chain);
     }
     KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
     keys.init(store, password);
@@ -61,7 +61,7 @@ public final class RawStream implements AutoCloseable {
   private void write(ByteBuffer frame) {
     try {
       socket.getOutputStream().write(frame.array());
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The next read reports the end.
     }
   }

@@ -54,7 +54,7 @@ class TlsWireTest {
 
   private void listen(TransportSecurity security) throws IOException {
     InetSocketAddress any = new InetSocketAddress(LOOPBACK, 0);
-    server = closeLater(WireServer.start(any, service -> node, PATIENT, closeLater(security)));
+    server = closeLater(WireServer.start(any, _ -> node, PATIENT, closeLater(security)));
   }
 
   @AfterEach
@@ -267,7 +267,7 @@ class TlsWireTest {
 
   private SocketChannel greet(SocketChannel socket) throws Exception {
     TransportSecurity security = closeLater(TestCredentials.client(credentials.admin("anna")));
-    TlsChannel tls = security.connect(socket, why -> {});
+    TlsChannel tls = security.connect(socket, _ -> {});
     tls.write(WireFrame.hello(WireService.SESSION));
     node.opened.take();
     return socket;

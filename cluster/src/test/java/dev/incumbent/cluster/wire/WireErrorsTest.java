@@ -65,7 +65,7 @@ class WireErrorsTest {
   @BeforeEach
   void listen() throws IOException {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    listener = WireServer.start(any, service -> server, PATIENT);
+    listener = WireServer.start(any, _ -> server, PATIENT);
   }
 
   @AfterEach
@@ -97,9 +97,9 @@ class WireErrorsTest {
     try (WireServer other =
         WireServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            service -> new Greeter(),
+            _ -> new Greeter(),
             PATIENT)) {
-      var unused = wire.open(WireService.SESSION, "127.0.0.1", other.port(), harmful);
+      var _ = wire.open(WireService.SESSION, "127.0.0.1", other.port(), harmful);
       assertThat(harmful.next()).isEqualTo("closed by us");
     } catch (IOException e) {
       throw new IllegalStateException(e);
@@ -131,8 +131,7 @@ class WireErrorsTest {
     try (ServerSocket server = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
       for (int i = 0; i < 50; i++) {
         try (WireClient closed = new WireClient("test-closed", WireLimits.CLIENT, PATIENT)) {
-          var unused =
-              closed.open(WireService.SESSION, "127.0.0.1", server.getLocalPort(), new Echo());
+          var _ = closed.open(WireService.SESSION, "127.0.0.1", server.getLocalPort(), new Echo());
         }
       }
       server.setSoTimeout(1_000);
@@ -143,7 +142,7 @@ class WireErrorsTest {
         } catch (SocketTimeoutException e) {
           assertThat(e).hasMessageContaining("Accept");
           return;
-        } catch (SocketException e) {
+        } catch (SocketException _) {
           // It was reset, and so closed.
         }
       }
@@ -155,7 +154,7 @@ class WireErrorsTest {
   void reachesANodeWhileAnotherDoesNotAnswer() throws Exception {
     try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       for (int i = 0; i < 12; i++) {
-        var unused = wire.open(WireService.SESSION, "127.0.0.1", mute.getLocalPort(), new Echo());
+        var _ = wire.open(WireService.SESSION, "127.0.0.1", mute.getLocalPort(), new Echo());
       }
       open().send(HARMLESS);
       assertThat(client.told.poll(5, TimeUnit.SECONDS)).isEqualTo("received");

@@ -98,7 +98,7 @@ final class CampaignOperations {
     leaderships.requestHandover(
         election.orElseThrow(),
         grant,
-        new Operation.Successor(named.get(0).session(), request.to()));
+        new Operation.Successor(named.getFirst().session(), request.to()));
     return new OperationResult.Noted(grant.token());
   }
 

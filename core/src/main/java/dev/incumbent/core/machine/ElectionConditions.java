@@ -68,11 +68,11 @@ record ElectionConditions(
   ElectionConditions withOperatorActsOf(ElectionConditions seen) {
     boolean actedSince =
         !notes.isEmpty()
-            && !seen.notes.contains(notes.get(0))
+            && !seen.notes.contains(notes.getFirst())
             && (paused
                 || notes.stream().anyMatch(seen.notes::contains)
                 || seen.notes.isEmpty()
-                || notes.get(0).atMillis() >= seen.notes.get(0).atMillis());
+                || notes.getFirst().atMillis() >= seen.notes.getFirst().atMillis());
     return actedSince
         ? this
         : new ElectionConditions(

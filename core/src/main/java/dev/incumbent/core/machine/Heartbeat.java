@@ -45,7 +45,7 @@ public record Heartbeat(long epoch, long count, long wakeUps, long atMillis, boo
         .state()
         .tables()
         .session(SESSION)
-        .filter(it -> !record.wasElection())
+        .filter(_ -> !record.wasElection())
         .map(it -> TEXT.matcher(it.client()))
         .filter(Matcher::matches)
         .map(it ->

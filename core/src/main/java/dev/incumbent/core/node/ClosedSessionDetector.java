@@ -65,7 +65,7 @@ final class ClosedSessionDetector {
 
   /** Handles a node's report of its newest attachments. One older than the known one is ignored. */
   void reported(String node, List<Attachment> attachments) {
-    TreeMap<SessionId, Attachment> known = reports.computeIfAbsent(node, n -> new TreeMap<>());
+    TreeMap<SessionId, Attachment> known = reports.computeIfAbsent(node, _ -> new TreeMap<>());
     for (Attachment attachment : attachments) {
       Attachment before = known.get(attachment.session());
       boolean late =

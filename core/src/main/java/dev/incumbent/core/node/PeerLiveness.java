@@ -50,7 +50,7 @@ final class PeerLiveness {
   /** Resets all heartbeats, because only a leader receives them. */
   void forget() {
     changed = true;
-    heardAt.replaceAll((node, at) -> Optional.empty());
+    heardAt.replaceAll((_, _) -> Optional.empty());
   }
 
   void probe(String node) {
@@ -62,7 +62,7 @@ final class PeerLiveness {
 
   void attachments(String node) {
     changed = true;
-    heardAt.computeIfPresent(node, (n, at) -> at.map(before -> state.now()));
+    heardAt.computeIfPresent(node, (_, at) -> at.map(_ -> state.now()));
   }
 
   boolean isConnected(String node) {

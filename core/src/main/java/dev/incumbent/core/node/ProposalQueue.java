@@ -168,7 +168,7 @@ final class ProposalQueue {
   void clear() {
     clearQueue();
     waiters = new ConfirmationWaiters();
-    inFlight.replaceAll((id, entry) -> entry.forgetWaiters());
+    inFlight.replaceAll((_, entry) -> entry.forgetWaiters());
     pausedUntil = OptionalLong.empty();
   }
 

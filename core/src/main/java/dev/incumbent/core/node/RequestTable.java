@@ -79,7 +79,7 @@ final class RequestTable {
       refuse(session, request.sequence(), refused.get());
       return;
     }
-    pending.computeIfAbsent(session, s -> new TreeMap<>()).put(request.sequence(), state.term());
+    pending.computeIfAbsent(session, _ -> new TreeMap<>()).put(request.sequence(), state.term());
     proposals.propose(command);
   }
 

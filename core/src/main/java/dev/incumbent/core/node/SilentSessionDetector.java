@@ -152,7 +152,7 @@ final class SilentSessionDetector {
   }
 
   private Counted track(SessionId session) {
-    return sessions.computeIfAbsent(session, s -> new Counted(state.config().minSuspicionNanos()));
+    return sessions.computeIfAbsent(session, _ -> new Counted(state.config().minSuspicionNanos()));
   }
 
   void ended(SessionId session) {

@@ -58,7 +58,7 @@ final class SubscriptionTable {
       ofAll.add(subscription);
     }
     for (ElectionName election : subscription.elections()) {
-      byElection.computeIfAbsent(election, e -> new TreeSet<>()).add(subscription);
+      byElection.computeIfAbsent(election, _ -> new TreeSet<>()).add(subscription);
     }
   }
 
@@ -105,10 +105,10 @@ final class SubscriptionTable {
     TreeMap<Subscription, List<ElectionEvent>> concerned = new TreeMap<>();
     for (ElectionEvent event : events) {
       for (Subscription one : ofAll) {
-        concerned.computeIfAbsent(one, s -> new ArrayList<>()).add(event);
+        concerned.computeIfAbsent(one, _ -> new ArrayList<>()).add(event);
       }
       for (Subscription one : byElection.getOrDefault(event.election(), new TreeSet<>())) {
-        concerned.computeIfAbsent(one, s -> new ArrayList<>()).add(event);
+        concerned.computeIfAbsent(one, _ -> new ArrayList<>()).add(event);
       }
     }
     concerned.forEach((subscription, some) -> {

@@ -172,7 +172,7 @@ final class StoreObservers {
   }
 
   private void list(List<ElectionName> before) {
-    String after = before.isEmpty() ? "" : before.get(before.size() - 1).value();
+    String after = before.isEmpty() ? "" : before.getLast().value();
     var sink =
         new StoreCallTable.Listing() {
           @Override

@@ -67,7 +67,7 @@ final class ClientReads {
     public void answered(ServerMessage.ReadAnswer answer) {
       found.accept(
           answer.answer() instanceof Answer.Elections elections && !elections.views().isEmpty()
-              ? elections.views().get(0).election()
+              ? elections.views().getFirst().election()
               : asked.composed());
     }
 

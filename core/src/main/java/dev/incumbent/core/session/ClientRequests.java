@@ -176,7 +176,7 @@ final class ClientRequests {
   /** Resends unanswered requests after the session has attached to the Raft leader. */
   void attachedAtMain() {
     retries.reset();
-    sendAgain(request -> true);
+    sendAgain(_ -> true);
   }
 
   /** Fails users' unsent changes immediately, because no session can be opened (S-10). */

@@ -170,7 +170,7 @@ final class EndReasonRules {
   private static OptionalLong highWater(String text) {
     try {
       return OptionalLong.of(Long.parseLong(text));
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       return OptionalLong.empty();
     }
   }

@@ -228,7 +228,7 @@ final class NodeLink {
     denial = Optional.empty();
     state = State.WAITING;
     lastError = why;
-    refusal = refusal.filter(it -> nowNanos - refusedAtNanos < REFUSAL_LASTS_NANOS);
+    refusal = refusal.filter(_ -> nowNanos - refusedAtNanos < REFUSAL_LASTS_NANOS);
     if (wasUpForLong) {
       backoff.reset();
     }

@@ -97,7 +97,7 @@ final class PriorityTakeover {
     round++;
     Operation.Campaign campaign = queued.orElseThrow();
     Optional<FencingToken> against =
-        lowerHolder.filter(it -> context.step().nanos() - notBeforeNanos >= 0);
+        lowerHolder.filter(_ -> context.step().nanos() - notBeforeNanos >= 0);
     context.submit(
         new Operation.Prefer(campaign.election(), campaign.candidate(), against),
         new PreferenceAnswer(round));

@@ -138,6 +138,6 @@ final class RequestQueue {
   }
 
   private NavigableMap<Long, PendingRequest> of(ElectionName election) {
-    return byElection.computeIfAbsent(election, any -> new TreeMap<>());
+    return byElection.computeIfAbsent(election, _ -> new TreeMap<>());
   }
 }

@@ -214,7 +214,7 @@ final class Subscriptions {
     if (events.isEmpty()) {
       return false;
     }
-    subscription.position = Optional.of(events.get(events.size() - 1).position());
+    subscription.position = Optional.of(events.getLast().position());
     step.act(new ClientAction.ObservedEvents(subscription.observation, events));
     return true;
   }

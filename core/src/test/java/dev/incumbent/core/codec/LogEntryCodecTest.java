@@ -90,7 +90,7 @@ final class LogEntryCodecTest {
     try {
       assertThat(LogEntryCodec.encode(LogEntryCodec.decode(bytes))).isEqualTo(bytes);
       return false;
-    } catch (CodecException e) {
+    } catch (CodecException _) {
       return true;
     }
   }

@@ -127,7 +127,7 @@ final class BackupTest {
     Rig rig = restored(backup(held()), CONFIG);
 
     assertThat(rig.findHolder(ORDERS)).isEmpty();
-    ElectionView.Past past = rig.history(ORDERS).get(0);
+    ElectionView.Past past = rig.history(ORDERS).getFirst();
     assertThat(rig.history(ORDERS)).hasSize(1);
     assertThat(past.reason()).isEqualTo(EndReason.RESTORED);
     assertThat(past.candidate()).isEqualTo(ANNA);
@@ -198,7 +198,7 @@ final class BackupTest {
 
     assertThat(rig.conditions(ORDERS).paused()).isTrue();
     assertThat(rig.conditions(ORDERS).inherited().known()).hasSize(1);
-    assertThat(rig.history(ORDERS).get(0).reason()).isEqualTo(EndReason.EXPIRED);
+    assertThat(rig.history(ORDERS).getFirst().reason()).isEqualTo(EndReason.EXPIRED);
   }
 
   @Test

@@ -98,7 +98,7 @@ final class CandidacyOperationsTest {
     rig.ask(S2, prefer(Optional.of(token(1))));
 
     assertThat(rig.told(S1)).hasSize(told);
-    assertThat(rig.session(S1).held().get(0).handover().orElseThrow().to().candidate())
+    assertThat(rig.session(S1).held().getFirst().handover().orElseThrow().to().candidate())
         .isEqualTo(CARL);
   }
 
@@ -150,7 +150,7 @@ final class CandidacyOperationsTest {
     assertThat(after.token()).isEqualTo(before.token());
     assertThat(after.promoted()).isTrue();
     rig.ask(S1, Ops.release(ORDERS, token(1), EndReason.UNHEALTHY));
-    assertThat(rig.history(ORDERS).get(0).reason()).isEqualTo(EndReason.UNHEALTHY);
+    assertThat(rig.history(ORDERS).getFirst().reason()).isEqualTo(EndReason.UNHEALTHY);
     assertThat(rig.leader(ORDERS)).isEqualTo(BERT);
   }
 

@@ -106,7 +106,7 @@ final class EndsTest {
     long grantedAt = 1_000 * rig.index();
     rig.ask(S1, release(ORDERS, token(1)));
 
-    ElectionView.Past past = rig.history(ORDERS).get(0);
+    ElectionView.Past past = rig.history(ORDERS).getFirst();
     assertThat(past.grantedAtMillis()).isEqualTo(grantedAt);
     assertThat(past.endedAtMillis()).isEqualTo(1_000 * rig.index());
   }
@@ -125,7 +125,7 @@ final class EndsTest {
     assertThat(rig.leader(ORDERS)).isEqualTo(BERT);
     assertThat(rig.queue(ORDERS)).isEmpty();
     assertThat(rig.queue(BILLING)).isEmpty();
-    assertThat(rig.history(ORDERS).get(0).reason()).isEqualTo(EndReason.CLOSED);
+    assertThat(rig.history(ORDERS).getFirst().reason()).isEqualTo(EndReason.CLOSED);
     assertThat(rig.last().endedSessions()).containsExactly(S1);
     assertThat(rig.machine.state().session(S1)).isEmpty();
     assertThat(rig.lastKinds()).containsExactly(Kind.LEFT, Kind.LEFT, Kind.ENDED, Kind.GRANTED);
@@ -163,7 +163,7 @@ final class EndsTest {
 
     rig.apply(new Command.ExpireSession(S1, rig.term()));
     assertThat(rig.findHolder(ORDERS)).isEmpty();
-    assertThat(rig.history(ORDERS).get(0).reason()).isEqualTo(EndReason.EXPIRED);
+    assertThat(rig.history(ORDERS).getFirst().reason()).isEqualTo(EndReason.EXPIRED);
     assertThat(rig.last().endedSessions()).containsExactly(S1);
   }
 
@@ -181,7 +181,7 @@ final class EndsTest {
 
     rig.apply(new Command.EndLeadership(ORDERS, token(1), reason, rig.term()));
     assertThat(rig.findHolder(ORDERS)).isEmpty();
-    assertThat(rig.history(ORDERS).get(0).reason()).isEqualTo(reason);
+    assertThat(rig.history(ORDERS).getFirst().reason()).isEqualTo(reason);
     assertThat(rig.machine.state().session(S1)).as("the session lives on").isPresent();
   }
 

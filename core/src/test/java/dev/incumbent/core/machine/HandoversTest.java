@@ -36,7 +36,7 @@ final class HandoversTest {
     SessionEvent.HandoverRequested newest =
         new SessionEvent.HandoverRequested(ORDERS, token(1), new Operation.Successor(S3, CARL));
     assertThat(rig.told(S1)).last().isEqualTo(newest);
-    assertThat(rig.session(S1).held().get(0).handover()).hasValue(newest);
+    assertThat(rig.session(S1).held().getFirst().handover()).hasValue(newest);
     assertThat(rig.leader(ORDERS)).isEqualTo(ANNA);
   }
 

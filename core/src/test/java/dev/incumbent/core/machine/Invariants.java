@@ -84,7 +84,7 @@ final class Invariants {
   }
 
   private void observe(ElectionEvent event) {
-    Contest contest = contests.computeIfAbsent(event.election(), name -> new Contest());
+    Contest contest = contests.computeIfAbsent(event.election(), _ -> new Contest());
     Who who = new Who(event.session(), event.candidate());
     switch (event.kind()) {
       case JOINED -> assertThat(contest.waiting.add(who)).as("joined twice: %s", event).isTrue();
@@ -140,7 +140,7 @@ final class Invariants {
     assertThat(raised).as("the counter goes on").isNotNegative();
     assertThat(after.lastToken()).isGreaterThanOrEqualTo(lastToken);
     Operation operation =
-        applied.entry().commands().get(0) instanceof Command.Sequenced sequenced
+        applied.entry().commands().getFirst() instanceof Command.Sequenced sequenced
             ? sequenced.operation()
             : new Operation.Cancel(new ElectionName("e0"), new CandidateName("c0"));
     if (operation instanceof Operation.RaiseFloor) {
@@ -181,7 +181,7 @@ final class Invariants {
   private void checkElections(ApplyResult applied, CoordinatorState after) {
     List<ElectionName> withdrawn = new ArrayList<>();
     for (ElectionName name : RandomCommands.elections()) {
-      Contest contest = contests.computeIfAbsent(name, n -> new Contest());
+      Contest contest = contests.computeIfAbsent(name, _ -> new Contest());
       Optional<ElectionView> view = after.election(name);
       assertQueue(view, contest);
       assertThat(view.flatMap(ElectionView::holder).map(ElectionView.Holder::token))
@@ -191,7 +191,7 @@ final class Invariants {
       view.ifPresent(v -> checkConditions(v, applied));
       view.flatMap(ElectionView::holder)
           .flatMap(ElectionView.Holder::withdrawn)
-          .ifPresent(reason -> withdrawn.add(name));
+          .ifPresent(_ -> withdrawn.add(name));
     }
     assertThat(after.withdrawn()).extracting(StateView.Withdrawn::election).isEqualTo(withdrawn);
   }
@@ -261,8 +261,8 @@ final class Invariants {
 
   private void checkCommand(CoordinatorState before, ApplyResult applied, CoordinatorState after) {
     assertThat(applied.entry().commands()).as("checked one by one").hasSize(1);
-    if (applied.entry().commands().get(0) instanceof Command.Sequenced sequenced) {
-      OperationResult result = applied.results().get(0);
+    if (applied.entry().commands().getFirst() instanceof Command.Sequenced sequenced) {
+      OperationResult result = applied.results().getFirst();
       SessionId session = sequenced.session();
       Optional<OperationResult> known = before.answered(session, sequenced.sequence());
       if (known.isPresent()) {

@@ -87,7 +87,7 @@ final class OperatorActsTest {
 
     rig.ask(S3, fenced(ORDERS, CARL, "c"));
     assertThat(rig.lastGrant(S3).fencesToClaim()).containsExactly("b", "c");
-    assertThat(rig.conditions(ORDERS).notes().get(0).what())
+    assertThat(rig.conditions(ORDERS).notes().getFirst().what())
         .isEqualTo("forgot the predecessor with token 1");
   }
 
@@ -113,7 +113,7 @@ final class OperatorActsTest {
     assertThat(rig.operate(S2, ORDERS, new OperatorAct.ConfirmDead(token(1)))).isEqualTo(DONE);
 
     assertThat(rig.leader(ORDERS)).isEqualTo(BERT);
-    assertThat(rig.history(ORDERS).get(0).reason()).isEqualTo(EndReason.CONFIRMED_DEAD);
+    assertThat(rig.history(ORDERS).getFirst().reason()).isEqualTo(EndReason.CONFIRMED_DEAD);
     assertThat(rig.lastGrant(S2).fencesToClaim()).as("nothing of it can write").isEmpty();
     assertThat(rig.told(S1))
         .last()
@@ -134,7 +134,7 @@ final class OperatorActsTest {
     assertThat(rig.leader(ORDERS)).isEqualTo(BERT);
     assertThat(rig.lastGrant(S2).fencesToClaim()).isEmpty();
     assertThat(rig.history(ORDERS)).as("one end for each grant").hasSize(1);
-    assertThat(rig.history(ORDERS).get(0).reason()).isEqualTo(EndReason.EXPIRED);
+    assertThat(rig.history(ORDERS).getFirst().reason()).isEqualTo(EndReason.EXPIRED);
   }
 
   @Test
@@ -156,8 +156,8 @@ final class OperatorActsTest {
 
     rig.ask(S2, new Operation.Revoke(ORDERS, token(1)));
 
-    assertThat(rig.conditions(ORDERS).notes().get(0).what()).isEqualTo("revoked token 1");
-    assertThat(rig.conditions(ORDERS).notes().get(0).by()).isEqualTo("test");
+    assertThat(rig.conditions(ORDERS).notes().getFirst().what()).isEqualTo("revoked token 1");
+    assertThat(rig.conditions(ORDERS).notes().getFirst().by()).isEqualTo("test");
   }
 
   @Test
@@ -186,7 +186,7 @@ final class OperatorActsTest {
 
     Conditions.Inherited inherited = rig.conditions(ORDERS).inherited();
     assertThat(inherited.known()).hasSize(ElectionViews.MAX_PREDECESSORS);
-    assertThat(inherited.known().get(0).token()).isEqualTo(token(1));
+    assertThat(inherited.known().getFirst().token()).isEqualTo(token(1));
     assertThat(inherited.count()).isEqualTo(ElectionViews.MAX_PREDECESSORS + 5);
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** What each rule of operators and delays forbids is forged into a state, and convicted. */
 @Tag("long")
 final class OperatorMutationsTest {
-  private static final ElectionName E0 = RandomCommands.elections().get(0);
+  private static final ElectionName E0 = RandomCommands.elections().getFirst();
 
   private final CoordinatorStateMachine machine =
       new CoordinatorStateMachine(StateConfig.defaults());

@@ -64,7 +64,7 @@ final class PausesTest {
     assertThat(rig.conditions(ORDERS).notes())
         .extracting(Conditions.Note::what)
         .containsExactly("resumed", "paused");
-    assertThat(rig.conditions(ORDERS).notes().get(0).by()).isEqualTo("test");
+    assertThat(rig.conditions(ORDERS).notes().getFirst().by()).isEqualTo("test");
   }
 
   @Test
@@ -194,7 +194,7 @@ final class PausesTest {
         new Operation.Release(
             ORDERS, token(1), EndReason.PROMOTION_FAILED, Optional.empty(), "fence 'x': no"));
 
-    assertThat(rig.history(ORDERS).get(0).detail()).isEqualTo("fence 'x': no");
+    assertThat(rig.history(ORDERS).getFirst().detail()).isEqualTo("fence 'x': no");
     assertThat(rig.conditions(ORDERS).failedPromotion())
         .hasValueSatisfying(failed -> assertThat(failed.detail()).isEqualTo("fence 'x': no"));
     assertThat(rig.machine.state().notable(9)).hasSize(1);

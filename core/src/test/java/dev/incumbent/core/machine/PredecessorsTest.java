@@ -56,7 +56,7 @@ final class PredecessorsTest {
     rig.expire(S1);
 
     assertThat(rig.lastGrant(S2).fencesToClaim()).containsExactly("audit", "ledger", "mail");
-    assertThat(rig.session(S2).held().get(0).fencesToClaim())
+    assertThat(rig.session(S2).held().getFirst().fencesToClaim())
         .containsExactly("audit", "ledger", "mail");
   }
 
@@ -184,7 +184,7 @@ final class PredecessorsTest {
     assertThat(told.get(1).process().orElseThrow())
         .isEqualTo(new Incarnation("web-2", 7, 1_000, "decaf", Optional.empty()));
     assertThat(told).hasSize(2);
-    assertThat(rig.session(S3).held().get(0).predecessors()).isEqualTo(told);
+    assertThat(rig.session(S3).held().getFirst().predecessors()).isEqualTo(told);
   }
 
   @Test
@@ -221,7 +221,7 @@ final class PredecessorsTest {
     }
 
     assertThat(all.known()).hasSize(Predecessors.MAX);
-    assertThat(all.known().get(0).predecessor().token().value()).isEqualTo(4);
+    assertThat(all.known().getFirst().predecessor().token().value()).isEqualTo(4);
     assertThat(all.mergedFences()).containsExactly("f1", "f2", "f3");
     assertThat(all.fencesWith(List.of("own"))).containsExactly("f0", "f1", "f2", "f3", "f4", "own");
     Predecessors renewed = all.without(grant(1, "f1").candidate());

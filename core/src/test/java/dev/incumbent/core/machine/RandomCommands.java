@@ -100,7 +100,7 @@ final class RandomCommands {
     FencingToken token = token(state, election);
     GrantId grant =
         holder
-            .filter(h -> random.nextInt(10) > 0)
+            .filter(_ -> random.nextInt(10) > 0)
             .map(ElectionView.Holder::grant)
             .orElse(new GrantId(1, random.nextInt(2)));
     return switch (random.nextInt(16)) {

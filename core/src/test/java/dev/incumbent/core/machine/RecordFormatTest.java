@@ -42,7 +42,7 @@ final class RecordFormatTest {
     record = RecordState.decode(ORDERS, write.after().encode());
     write.after().checkInvariants();
     assertThat(record.encode()).isEqualTo(write.after().encode());
-    return write.results().get(0);
+    return write.results().getFirst();
   }
 
   private static Operation run(long began) {

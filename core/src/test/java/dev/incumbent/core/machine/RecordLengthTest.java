@@ -170,7 +170,7 @@ final class RecordLengthTest {
                 List.of(),
                 List.of(),
                 List.of(again)));
-    assertThat(write.results().get(0)).isInstanceOf(OperationResult.Failed.class);
+    assertThat(write.results().getFirst()).isInstanceOf(OperationResult.Failed.class);
     assertThat(write.after().candidatesOf(ONE)).containsExactly(BERT);
     assertThat(write.after().answerTo(ONE, asked + 2)).isEqualTo(new OperationResult.Done());
   }

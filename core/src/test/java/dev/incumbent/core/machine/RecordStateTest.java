@@ -236,7 +236,7 @@ final class RecordStateTest {
             "key",
             Bytes.utf8("v"),
             OptionalLong.empty());
-    assertThat(write(ONE, true, 0, put).results().get(0))
+    assertThat(write(ONE, true, 0, put).results().getFirst())
         .isInstanceOf(OperationResult.Failed.class);
   }
 

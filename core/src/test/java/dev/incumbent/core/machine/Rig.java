@@ -80,7 +80,7 @@ final class Rig {
   }
 
   OperationResult apply(Command command) {
-    return applyAll(command).results().get(0);
+    return applyAll(command).results().getFirst();
   }
 
   OperationResult openSession(SessionId session) {
@@ -155,7 +155,7 @@ final class Rig {
   }
 
   ApplyResult last() {
-    return log.get(log.size() - 1);
+    return log.getLast();
   }
 
   /** What the session was told so far. */
@@ -176,7 +176,7 @@ final class Rig {
     return told(session).stream()
         .filter(SessionEvent.Granted.class::isInstance)
         .map(SessionEvent.Granted.class::cast)
-        .reduce((first, second) -> second)
+        .reduce((_, second) -> second)
         .orElseThrow();
   }
 }

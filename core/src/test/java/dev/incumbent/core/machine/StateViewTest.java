@@ -51,7 +51,7 @@ final class StateViewTest {
     assertThat(holder.ttlMillis()).isEqualTo(Rig.TTL_MILLIS);
     assertThat(holder.incarnation()).isEqualTo("host 7 1000");
     assertThat(view.queue()).hasSize(1);
-    assertThat(view.queue().get(0).priority()).isEqualTo(3);
+    assertThat(view.queue().getFirst().priority()).isEqualTo(3);
     assertThat(rig.machine.state().election(new ElectionName("none"))).isEmpty();
   }
 

@@ -40,7 +40,7 @@ final class TokenFloorTest {
     assertThat(rig.token(ORDERS).value()).isEqualTo(501);
     assertThat(rig.lastKinds()).containsExactly(Kind.ENDED, Kind.JOINED, Kind.GRANTED);
     assertThat(rig.queue(ORDERS)).containsExactly(BERT);
-    ElectionView.Past past = rig.history(ORDERS).get(0);
+    ElectionView.Past past = rig.history(ORDERS).getFirst();
     assertThat(past.token()).isEqualTo(token(1));
     assertThat(past.reason()).isEqualTo(EndReason.PROMOTION_FAILED);
     assertThat(past.detail()).isEqualTo("fence 'ledger'");
@@ -117,7 +117,7 @@ final class TokenFloorTest {
     Rig rig = Rig.open(S1);
     rig.ask(S1, fenced(ORDERS, ANNA, "ledger"));
     raise(rig);
-    Delay delay = rig.machine.state().delays().get(0).delay();
+    Delay delay = rig.machine.state().delays().getFirst().delay();
 
     rig.nextTerm();
     rig.apply(new Command.Elapsed(delay, rig.term() - 1));
@@ -183,7 +183,7 @@ final class TokenFloorTest {
     assertThat(rig.token(ORDERS)).isEqualTo(token(1));
     assertThat(rig.machine.state().lastToken()).isEqualTo(above);
     assertThat(rig.conditions(ORDERS).raises()).isZero();
-    assertThat(rig.conditions(ORDERS).notes().get(0).what())
+    assertThat(rig.conditions(ORDERS).notes().getFirst().what())
         .isEqualTo("raised the floor above " + above);
     rig.operate(S2, ORDERS, new OperatorAct.RaiseFloor(5));
     assertThat(rig.machine.state().lastToken()).isEqualTo(above);

@@ -61,7 +61,7 @@ final class WithdrawalsTest {
 
     rig.apply(new Command.EndLeadership(ORDERS, token(1), EndReason.REVOKED, rig.term()));
     assertThat(rig.leader(ORDERS)).isEqualTo(BERT);
-    assertThat(rig.history(ORDERS).get(0).reason()).isEqualTo(EndReason.REVOKED);
+    assertThat(rig.history(ORDERS).getFirst().reason()).isEqualTo(EndReason.REVOKED);
     assertThat(rig.machine.state().withdrawn()).isEmpty();
   }
 
@@ -75,7 +75,7 @@ final class WithdrawalsTest {
     rig.ask(S1, release(ORDERS, token(1)));
 
     assertThat(rig.leader(ORDERS)).isEqualTo(BERT);
-    assertThat(rig.history(ORDERS).get(0).reason()).isEqualTo(EndReason.REVOKED);
+    assertThat(rig.history(ORDERS).getFirst().reason()).isEqualTo(EndReason.REVOKED);
   }
 
   @Test
@@ -110,7 +110,7 @@ final class WithdrawalsTest {
     assertThat(rig.ask(S1, new Operation.Abandon(BILLING, token(1)))).isEqualTo(DONE);
     rig.apply(new Command.EndLeadership(BILLING, token(2), EndReason.ABANDONED, rig.term()));
     assertThat(rig.findHolder(BILLING)).isEmpty();
-    assertThat(rig.history(BILLING).get(0).reason()).isEqualTo(EndReason.ABANDONED);
+    assertThat(rig.history(BILLING).getFirst().reason()).isEqualTo(EndReason.ABANDONED);
   }
 
   @Test

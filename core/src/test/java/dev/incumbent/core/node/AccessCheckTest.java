@@ -225,7 +225,7 @@ class AccessCheckTest {
     boolean isDenied(Operation operation) {
       List<ServerMessage> replies = request(operation);
       assertThat(replies).isNotEmpty();
-      return replies.get(0) instanceof ServerMessage.RequestRefused refused
+      return replies.getFirst() instanceof ServerMessage.RequestRefused refused
           && refused.failure().isPermissionDenied();
     }
 

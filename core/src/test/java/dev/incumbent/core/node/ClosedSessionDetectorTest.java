@@ -221,7 +221,7 @@ class ClosedSessionDetectorTest extends ClosingsScene {
   /** That state, noting what it is asked. */
   private static StateView noting(List<String> asked, StateView state) {
     InvocationHandler handler =
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           asked.add(method.getName());
           return method.invoke(state, arguments);
         };

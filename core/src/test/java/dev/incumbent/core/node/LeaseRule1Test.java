@@ -156,7 +156,7 @@ final class LeaseRule1Test extends LeaseRules {
     TestClient client = new TestClient(7);
     client.attach(a, 1);
     a.receive(1, client.open(TTL));
-    b.apply(1, a.submitted().get(0));
+    b.apply(1, a.submitted().getFirst());
     a.commit(1);
     a.take(1);
 

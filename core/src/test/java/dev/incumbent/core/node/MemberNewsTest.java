@@ -26,7 +26,7 @@ class MemberNewsTest {
     node.on(GROWN);
 
     List<ServerMessage> sent = node.take(1);
-    assertThat(((ServerMessage.Welcome) sent.get(0)).addresses()).contains("d:7480");
+    assertThat(((ServerMessage.Welcome) sent.getFirst()).addresses()).contains("d:7480");
     assertThat(sent.subList(1, sent.size()))
         .containsExactly(new ServerMessage.Leader(3, false, Optional.of("b:7480")));
   }

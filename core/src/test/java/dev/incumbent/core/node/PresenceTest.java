@@ -42,7 +42,7 @@ final class PresenceTest extends LeaseRules {
   @Test
   void l2_grantsWhatADeadHolderHeldOneLeaseAfterItBecameReady() {
     TestClient holder = opened();
-    var unused = holder.campaign(node, 1, 1, Revocation.AFTER_LEASE);
+    var _ = holder.campaign(node, 1, 1, Revocation.AFTER_LEASE);
     TestClient waiting = TestClient.open(node, 1, 8, 2, TTL);
     node.receive(2, waiting.request(TestClient.campaign(Revocation.AFTER_LEASE)));
     node.advance(ProposalQueue.PATIENCE_MILLIS);

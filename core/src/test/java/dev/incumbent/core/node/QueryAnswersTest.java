@@ -99,7 +99,7 @@ final class QueryAnswersTest extends Reading {
 
     read(1, new Query.Election(new ElectionName("crowded")), true);
 
-    ElectionView view = ((Answer.Elections) answer().answer()).views().get(0);
+    ElectionView view = ((Answer.Elections) answer().answer()).views().getFirst();
     assertThat(view.holder().orElseThrow().metadata().length()).isEqualTo(4 * 1024);
     assertThat(view.queue())
         .hasSize(139)

@@ -20,12 +20,12 @@ abstract class Reading {
   }
 
   FailureCode failure() {
-    return node.take(1, ReadFailed.class).get(0).failure().code();
+    return node.take(1, ReadFailed.class).getFirst().failure().code();
   }
 
   ReadAnswer answer() {
     List<ReadAnswer> answers = node.take(1, ReadAnswer.class);
     assertThat(answers).hasSize(1);
-    return answers.get(0);
+    return answers.getFirst();
   }
 }

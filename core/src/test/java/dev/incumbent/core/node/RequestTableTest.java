@@ -77,7 +77,7 @@ class RequestTableTest extends Requesting {
     node.receive(1, client.request(operation));
     List<Command> commands = node.submittedCommands();
     node.commitAll(1);
-    return ((Command.Sequenced) commands.get(commands.size() - 1)).operation();
+    return ((Command.Sequenced) commands.getLast()).operation();
   }
 
   @Test
@@ -273,7 +273,7 @@ class RequestTableTest extends Requesting {
 
     node.receive(1, client.request(campaign("Caf\u00e9")));
 
-    assertThat(node.take(1, RequestRefused.class).get(0).failure())
+    assertThat(node.take(1, RequestRefused.class).getFirst().failure())
         .satisfies(it -> assertThat(it.code()).isEqualTo(FailureCode.REJECTED))
         .satisfies(it -> assertThat(it.message()).contains("Caf\\u00E9", "Cafe\\u0301"));
     assertThat(node.submitted()).isEmpty();

@@ -17,6 +17,6 @@ abstract class Requesting {
   }
 
   FailureCode refusal(long stream) {
-    return node.take(stream, RequestRefused.class).get(0).failure().code();
+    return node.take(stream, RequestRefused.class).getFirst().failure().code();
   }
 }

@@ -197,7 +197,7 @@ class SessionLifecycleTest {
         new ServerMessage.Leader(4, false, Optional.of(HostHarness.address("a")));
     List<ServerMessage> told = follower.take(1);
     assertThat(told).hasSize(3).element(1).isEqualTo(leader);
-    assertThat(told.get(0))
+    assertThat(told.getFirst())
         .isInstanceOfSatisfying(
             ServerMessage.OpenRefused.class,
             refused -> assertThat(refused.failure().code()).isEqualTo(FailureCode.NOT_LEADER));

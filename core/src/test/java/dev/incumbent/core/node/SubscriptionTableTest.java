@@ -58,8 +58,8 @@ class SubscriptionTableTest {
 
     List<Resync> resyncs = node.take(OBSERVER, Resync.class);
     assertThat(resyncs).hasSize(1);
-    assertThat(resyncs.get(0).last()).isTrue();
-    assertThat(resyncs.get(0).views()).hasSize(1);
+    assertThat(resyncs.getFirst().last()).isTrue();
+    assertThat(resyncs.getFirst().views()).hasSize(1);
     campaign("a2");
 
     List<ElectionEvent> events = events();
@@ -67,7 +67,7 @@ class SubscriptionTableTest {
         .extracting(ElectionEvent::kind)
         .containsExactly(ElectionEvent.Kind.JOINED, ElectionEvent.Kind.GRANTED);
     assertThat(events)
-        .allMatch(event -> event.position().compareTo(resyncs.get(0).at()) > 0)
+        .allMatch(event -> event.position().compareTo(resyncs.getFirst().at()) > 0)
         .isSortedAccordingTo((one, other) -> one.position().compareTo(other.position()));
   }
 
@@ -76,7 +76,7 @@ class SubscriptionTableTest {
     campaign("a1");
     campaign("a2");
     observe(5, List.of("a2", "a3"), Optional.empty());
-    assertThat(node.take(OBSERVER, Resync.class).get(0).views())
+    assertThat(node.take(OBSERVER, Resync.class).getFirst().views())
         .extracting(view -> view.election().value())
         .containsExactly("a2");
 
@@ -152,7 +152,7 @@ class SubscriptionTableTest {
     List<Resync> pieces =
         rest.stream().filter(Resync.class::isInstance).map(Resync.class::cast).toList();
     assertThat(pieces.stream().map(Resync::last).toList()).endsWith(true).containsOnlyOnce(true);
-    assertTellsOnlyOf("late", rest.get(rest.size() - 1));
+    assertTellsOnlyOf("late", rest.getLast());
     assertThat(names(pieces)).doesNotContain("late").doesNotHaveDuplicates();
   }
 

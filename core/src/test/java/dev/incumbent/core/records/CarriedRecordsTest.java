@@ -90,7 +90,7 @@ final class CarriedRecordsTest {
 
   @Test
   void readsAfterASkippedRecord() {
-    var unused = renewSilently();
+    var _ = renewSilently();
     assertThat(readsAfter(renewSilently(), "first")).isOne();
   }
 

@@ -75,7 +75,7 @@ final class FieldCorruption {
       node.checkInvariants();
     } catch (IllegalStateException e) {
       broken.add(e.getMessage().substring(PREFIX.length()));
-    } catch (ClassCastException e) {
+    } catch (ClassCastException _) {
       // A belief has looked inside the placeholder, which shows nothing.
     }
   }

@@ -203,7 +203,7 @@ final class LockSweepTest {
     assertThat(sweeper.sweepProblem()).isEmpty();
     world.run(INTERVAL);
     assertThat(sweeper.sweepProblem().orElseThrow()).contains("too slow");
-    sweeper.wire().rejects(call -> Optional.empty());
+    sweeper.wire().rejects(_ -> Optional.empty());
     world.run(INTERVAL);
     assertThat(sweeper.sweepProblem()).isEmpty();
   }

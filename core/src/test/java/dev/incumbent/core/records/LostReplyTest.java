@@ -201,7 +201,7 @@ final class LostReplyTest {
     for (int i = 0; i < 20_000 && held.size() <= MAX_UNCONFIRMED; i++) {
       world.run(1);
     }
-    assertThat(world.set(held.get(0))).isTrue();
+    assertThat(world.set(held.getFirst())).isTrue();
     assertThat(world.record().hasAnswer(two.session(), asked)).isTrue();
     world.run(1_500);
 

@@ -63,7 +63,7 @@ final class QuiescentHolderTest extends QuiescentWorld {
   void makesNothingQuiescentWithoutTheSetting() {
     holder.close();
     world.run(20);
-    var unused = standby("plain");
+    var _ = standby("plain");
     idle();
 
     assertThat(record(ELECTION).quiescentHint()).isEmpty();
@@ -119,7 +119,7 @@ final class QuiescentHolderTest extends QuiescentWorld {
   @Test
   void addsTheHintAfterFivePlainRenewals() {
     long granted = record(ELECTION).index();
-    var unused = millisUntil(() -> record(ELECTION).quiescentHint().isPresent());
+    var _ = millisUntil(() -> record(ELECTION).quiescentHint().isPresent());
 
     assertThat(record(ELECTION).index() - granted).isGreaterThan(5);
   }
@@ -127,7 +127,7 @@ final class QuiescentHolderTest extends QuiescentWorld {
   /** The second write with the hint is sent together with the next heartbeat, not after it. */
   @Test
   void isQuiescentOnlyAfterAWriteThatFollowsALaterHeartbeat() {
-    var unused = millisUntil(() -> record(ELECTION).quiescentHint().isPresent());
+    var _ = millisUntil(() -> record(ELECTION).quiescentHint().isPresent());
     long hinted = record(ELECTION).index();
     quiesce();
 
@@ -152,7 +152,7 @@ final class QuiescentHolderTest extends QuiescentWorld {
     world.put(SLOT, renewals == 1 ? world.stored(SLOT) : slot);
     long renewed = holder.renewed();
 
-    var unused = millisUntil(() -> holder.renewed() > renewed);
+    var _ = millisUntil(() -> holder.renewed() > renewed);
 
     assertThat(world.stored()).isNotEqualTo(record);
   }
@@ -199,7 +199,7 @@ final class QuiescentHolderTest extends QuiescentWorld {
     holder.on(new StoreEvent.Resubscribed());
     long renewed = holder.renewed();
 
-    var unused = millisUntil(() -> holder.renewed() > renewed);
+    var _ = millisUntil(() -> holder.renewed() > renewed);
 
     assertThat(holder.withdrawn()).isPresent();
   }
@@ -386,7 +386,7 @@ final class QuiescentHolderTest extends QuiescentWorld {
       assertThat(client.logged).isEmpty();
     }
 
-    client.wire().rejects(call -> Optional.empty());
+    client.wire().rejects(_ -> Optional.empty());
     idle();
     assertThat(world.stored(SLOT)).as("a heartbeat during the pause").isEmpty();
     world.run(60_000);
@@ -396,7 +396,7 @@ final class QuiescentHolderTest extends QuiescentWorld {
   @Test
   void byDefaultDoesNotWarnOfMissingNotifications() {
     StoreClient client = holderByDefault(1);
-    client.misses(name -> true);
+    client.misses(_ -> true);
 
     world.run(150_000);
 

@@ -30,7 +30,7 @@ final class QuiescentPollingTest extends QuiescentWorld {
 
   private void awaitRenewal() {
     long renewal = holder.renew();
-    var unused = millisUntil(() -> holder.renewed() >= renewal);
+    var _ = millisUntil(() -> holder.renewed() >= renewal);
   }
 
   private void awaitPollInFlight() {
@@ -44,7 +44,7 @@ final class QuiescentPollingTest extends QuiescentWorld {
           }
           return Optional.empty();
         });
-    var unused = millisUntil(isSent::get);
+    var _ = millisUntil(isSent::get);
   }
 
   /** The next read of the election fails, and may ask for a pause. */
@@ -75,7 +75,7 @@ final class QuiescentPollingTest extends QuiescentWorld {
 
   @Test
   void noticesAnEarlierReleasesRevocationBetweenRenewals() {
-    holder.misses(name -> true);
+    holder.misses(_ -> true);
     var token = record(ELECTION).lease().orElseThrow().token();
     writeAsEarlierRelease(new Operation.Revoke(ELECTION, token));
 

@@ -39,7 +39,7 @@ final class QuiescentQueryTest extends QuiescentWorld {
     return client.told.stream()
         .filter(
             it -> it instanceof ServerMessage.ReadAnswer || it instanceof ServerMessage.ReadFailed)
-        .reduce((first, second) -> second)
+        .reduce((_, second) -> second)
         .orElseThrow();
   }
 
@@ -48,7 +48,7 @@ final class QuiescentQueryTest extends QuiescentWorld {
   }
 
   private Answer.Liveness liveness(StoreClient client) {
-    return answer(client, ONE, false).liveness().get(0);
+    return answer(client, ONE, false).liveness().getFirst();
   }
 
   private static void assertAlive(Answer.Liveness liveness) {
@@ -60,7 +60,7 @@ final class QuiescentQueryTest extends QuiescentWorld {
   void everyClientTakesTheAgeFromTheHeartbeatAndShowsTheRealTtl() {
     for (StoreClient client : world.clients()) {
       assertAlive(liveness(client));
-      ElectionView view = answer(client, ONE, false).views().get(0);
+      ElectionView view = answer(client, ONE, false).views().getFirst();
       assertThat(view.holder().orElseThrow().ttlMillis()).isEqualTo(TTL_MILLIS);
     }
   }
@@ -69,8 +69,9 @@ final class QuiescentQueryTest extends QuiescentWorld {
   void theHolderAndItsStandbyKnowWhatIsLeftOfTheLease() {
     for (StoreClient client : new StoreClient[] {holder, standby}) {
       Answer.Elections stale = answer(client, ONE, true);
-      assertThat(stale.leaseLeftMillis().get(0)).isBetween(TTL_MILLIS - RENEWAL_MILLIS, TTL_MILLIS);
-      assertAlive(stale.liveness().get(0));
+      assertThat(stale.leaseLeftMillis().getFirst())
+          .isBetween(TTL_MILLIS - RENEWAL_MILLIS, TTL_MILLIS);
+      assertAlive(stale.liveness().getFirst());
     }
   }
 
@@ -87,7 +88,7 @@ final class QuiescentQueryTest extends QuiescentWorld {
     caller.campaign("caller", 0, true);
     world.run(20);
 
-    assertAlive(answer(caller, ONE, true).liveness().get(0));
+    assertAlive(answer(caller, ONE, true).liveness().getFirst());
   }
 
   @Test
@@ -183,7 +184,7 @@ final class QuiescentQueryTest extends QuiescentWorld {
     world.run(20);
 
     var answer = (Answer.Elections) reader.last(ServerMessage.ReadAnswer.class).answer();
-    assertAlive(answer.liveness().get(0));
+    assertAlive(answer.liveness().getFirst());
   }
 
   @Test

@@ -89,7 +89,7 @@ final class QuiescentStandbyTest extends QuiescentWorld {
   @Test
   void takesOverByPollingWithoutNotifications() {
     StoreClient standby = standby("standby");
-    standby.misses(name -> true);
+    standby.misses(_ -> true);
     quiesce();
     world.run(3 * TTL_MILLIS);
     holder.stop();
@@ -116,7 +116,7 @@ final class QuiescentStandbyTest extends QuiescentWorld {
   void revokesAlthoughOneOfItsPollsIsAlwaysInFlight(int callMillis) {
     quiesce();
     StoreClient operator = open("operator");
-    operator.misses(name -> true);
+    operator.misses(_ -> true);
     operator.callsTake(callMillis);
     operator.request(revocation());
 
@@ -129,7 +129,7 @@ final class QuiescentStandbyTest extends QuiescentWorld {
     quiesce();
     holder.misses(name -> !name.equals(SLOT));
     holder.stop();
-    var unused = takeoverMillis(standby);
+    var _ = takeoverMillis(standby);
     holder.resume();
 
     for (int i = 0; i < TTL_MILLIS; i++) {
@@ -145,7 +145,7 @@ final class QuiescentStandbyTest extends QuiescentWorld {
     List<StoreClient> standbys = List.of(standby("one"), standby("two"));
     quiesce();
     standbys.forEach(it -> it.callsTake(6));
-    standbys.forEach(it -> it.misses(name -> true));
+    standbys.forEach(it -> it.misses(_ -> true));
     holder.misses(name -> !name.equals(SLOT));
     holder.renewEvery(0);
     world.run(TTL_MILLIS - SINCE_MILLIS + offsetMillis);
@@ -175,7 +175,7 @@ final class QuiescentStandbyTest extends QuiescentWorld {
     assertThat(heartbeat().ended()).isTrue();
     long renewed = holder.renewed();
 
-    var unused = millisUntil(() -> holder.renewed() > renewed);
+    var _ = millisUntil(() -> holder.renewed() > renewed);
 
     assertThat(holder.withdrawn()).isPresent();
   }
@@ -198,7 +198,7 @@ final class QuiescentStandbyTest extends QuiescentWorld {
     quiesce();
     holder.stop();
     world.run(TTL_MILLIS / 2);
-    world.put(SLOT, Optional.of(new StoredRecord(9, 0, "", Bytes.EMPTY)).filter(it -> isDamaged));
+    world.put(SLOT, Optional.of(new StoredRecord(9, 0, "", Bytes.EMPTY)).filter(_ -> isDamaged));
 
     assertThat(takeoverMillis(standby)).isBetween(TTL_MILLIS, TTL_MILLIS + 120);
     assertThat(heartbeat().ended()).isTrue();
@@ -235,7 +235,7 @@ final class QuiescentStandbyTest extends QuiescentWorld {
     StoreClient standby = standby("standby");
     quiesce();
     long epoch = heartbeat().epoch();
-    standby.misses(name -> true);
+    standby.misses(_ -> true);
     standby.stop();
     world.run(2 * TTL_MILLIS);
     standby.resume();
@@ -280,7 +280,7 @@ final class QuiescentStandbyTest extends QuiescentWorld {
                 ? Optional.of(new StoreEvent.Failed(it.call(), REFUSED))
                 : Optional.empty());
     world.run(TTL_MILLIS / 4);
-    standby.wire().rejects(call -> Optional.empty());
+    standby.wire().rejects(_ -> Optional.empty());
 
     assertThat(takeoverMillis(standby)).isBetween(TTL_MILLIS, TTL_MILLIS + 200);
   }
@@ -329,7 +329,7 @@ final class QuiescentStandbyTest extends QuiescentWorld {
     standby.request(new Operation.Cancel(OTHER, new CandidateName("standby")));
     world.run(20);
     assertThat(heartbeat().ended()).isTrue();
-    standby.misses(name -> true);
+    standby.misses(_ -> true);
     return running;
   }
 

@@ -205,7 +205,7 @@ final class StoreAnswersTest {
     assertThat(one.writes()).isBetween(10L, 30L);
     assertThat(one.logged).singleElement().asString().contains("although it has not changed");
     assertThat(one.denials).singleElement().matches(Optional::isPresent);
-    one.wire().rejects(action -> Optional.empty());
+    one.wire().rejects(_ -> Optional.empty());
     world.run(3_000);
     assertThat(one.token()).isEqualTo(new FencingToken(1));
     assertThat(one.denials).last().matches(Optional::isEmpty);

@@ -216,7 +216,7 @@ final class StoreBorrowedLockTest {
   @Test
   void probesThatKeepFailingAreAProblemUntilOneSucceedsOrNoneIsNeeded() {
     failProbes();
-    standby.wire().rejects(call -> Optional.empty());
+    standby.wire().rejects(_ -> Optional.empty());
     world.run(1_100);
     assertThat(standby.detectionProblem()).isEmpty();
 
@@ -232,7 +232,7 @@ final class StoreBorrowedLockTest {
         .wire()
         .rejects(call ->
             Optional.<StoreEvent>of(new StoreEvent.Woken())
-                .filter(it -> call instanceof StoreAction.ProbeLocks));
+                .filter(_ -> call instanceof StoreAction.ProbeLocks));
     world.run(19_900);
     assertThat(standby.detectionProblem()).isEmpty();
     world.run(RENEWAL_MILLIS + 200);

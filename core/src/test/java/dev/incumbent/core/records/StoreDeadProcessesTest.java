@@ -81,7 +81,7 @@ final class StoreDeadProcessesTest {
     reader.send(new ClientMessage.Read(1, new Query.Election(ELECTION), false));
     world.run(5);
     Answer answer = reader.last(ServerMessage.ReadAnswer.class).answer();
-    return ((Answer.Elections) answer).liveness().get(0);
+    return ((Answer.Elections) answer).liveness().getFirst();
   }
 
   @Test

@@ -459,7 +459,7 @@ final class StoreFastFailoverTest {
 
     kill(leader);
 
-    assertThat(millisUntilLeads(standbys.get(0))).isLessThan(FAST_MILLIS);
+    assertThat(millisUntilLeads(standbys.getFirst())).isLessThan(FAST_MILLIS);
   }
 
   @Test

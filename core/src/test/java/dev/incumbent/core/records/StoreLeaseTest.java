@@ -58,7 +58,7 @@ final class StoreLeaseTest {
     assertThat(two.token())
         .as("L-1: within the lease and a few polls")
         .isEqualTo(new FencingToken(2));
-    assertThat(world.view().history().get(0).reason()).isEqualTo(EndReason.EXPIRED);
+    assertThat(world.view().history().getFirst().reason()).isEqualTo(EndReason.EXPIRED);
   }
 
   @Test

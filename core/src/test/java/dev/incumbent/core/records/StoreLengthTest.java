@@ -84,7 +84,7 @@ final class StoreLengthTest {
     world.takes(LEAST);
     List<StoreClient> standing = fill(4_096);
     assertThat(standing).hasSizeGreaterThan(5);
-    standing.get(0).request(new Operation.UpdateMetadata(StoreWorld.ELECTION, name(0), LONG));
+    standing.getFirst().request(new Operation.UpdateMetadata(StoreWorld.ELECTION, name(0), LONG));
     everybodyLeads(standing);
   }
 
@@ -94,7 +94,7 @@ final class StoreLengthTest {
     List<StoreClient> candidates = fill(0);
     StoreClient holder = candidates.get(0);
     StoreClient next = candidates.get(1);
-    CandidateName name = world.view().queue().get(0).candidate();
+    CandidateName name = world.view().queue().getFirst().candidate();
     Optional<StoredRecord> full = world.stored();
     candidates.subList(2, candidates.size()).forEach(StoreClient::close);
     world.run(500);
@@ -162,7 +162,7 @@ final class StoreLengthTest {
     assertThat(leader.answer(2).orElseThrow()).isInstanceOf(OperationResult.Failed.class);
     leader.release(leader.token(), EndReason.RESIGNED, Optional.empty());
     world.run(200);
-    assertThat(lavish.get(0).isValid()).isTrue();
+    assertThat(lavish.getFirst().isValid()).isTrue();
     assertThat(world.view().queue()).hasSize(13);
   }
 }

@@ -33,7 +33,7 @@ final class StoreLimitsTest {
     var host = new RecordCoordinator("store", capabilities, Duration.ofSeconds(1), () -> 7, now);
 
     var open = new ClientMessage.Open(new SessionId(1, 1), 1, 2_999, "a");
-    var reply = (StoreAction.Send) host.on(new StoreEvent.Received(1, open), now).get(0);
+    var reply = (StoreAction.Send) host.on(new StoreEvent.Received(1, open), now).getFirst();
 
     assertThat(((ServerMessage.OpenRefused) reply.message()).failure().allowed())
         .startsWith("3000 to ");

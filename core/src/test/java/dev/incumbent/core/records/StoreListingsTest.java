@@ -86,7 +86,7 @@ final class StoreListingsTest {
     List<String> named = new ArrayList<>();
     Answer.Elections page;
     do {
-      page = list(new Query.Elections("", shown.get(shown.size() - 1), limit));
+      page = list(new Query.Elections("", shown.getLast(), limit));
       page.views().forEach(it -> shown.add(it.election().value()));
       page.unreadable().keySet().forEach(it -> named.add(it.value()));
     } while (page.more());

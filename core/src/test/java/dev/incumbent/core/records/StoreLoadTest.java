@@ -167,7 +167,7 @@ final class StoreLoadTest {
     assertThat(client.writes()).isLessThanOrEqualTo(20);
     assertThat(client.logged).containsExactly("permission denied");
 
-    client.wire().rejects(call -> Optional.empty());
+    client.wire().rejects(_ -> Optional.empty());
     world.run(2_100);
     assertThat(client.holds()).isPresent();
     assertThat(client.denials).containsExactly(Optional.of("permission denied"), Optional.empty());
@@ -216,7 +216,7 @@ final class StoreLoadTest {
       world.run(1);
     }
     assertThat(writes[0]).isEqualTo(2);
-    client.wire().rejects(call -> Optional.empty());
+    client.wire().rejects(_ -> Optional.empty());
     world.run(1);
     long renewal = client.renew();
     world.run(TTL_MILLIS / 4);
@@ -228,7 +228,7 @@ final class StoreLoadTest {
     StoreClient client = withFailingWrites(true);
     world.run(10);
     client.close();
-    client.wire().rejects(call -> Optional.empty());
+    client.wire().rejects(_ -> Optional.empty());
     world.run(10_100);
     assertThat(client.denials).endsWith(Optional.empty());
   }
@@ -267,7 +267,7 @@ final class StoreLoadTest {
                     new StoreEvent.Failed(read.call(), busy, false, Duration.ofSeconds(4)))
                 : Optional.empty());
     world.run(50);
-    waiter.wire().rejects(call -> Optional.empty());
+    waiter.wire().rejects(_ -> Optional.empty());
     long calls = waiter.wire().calls();
     world.run(3_900);
     assertThat(waiter.wire().calls()).isEqualTo(calls);

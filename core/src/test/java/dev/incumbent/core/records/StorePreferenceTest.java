@@ -91,7 +91,7 @@ final class StorePreferenceTest extends QuiescentWorld {
     world.run(20);
     standby.wire().readsTake(ELECTION, 40);
     standby.on(new StoreEvent.Changed(ELECTION));
-    standby.misses(it -> true);
+    standby.misses(_ -> true);
     world.run(22);
     holder.request(new Operation.Operate(ELECTION, new OperatorAct.Resume()));
     world.run(5);

@@ -45,7 +45,7 @@ final class StoreRejectionsTest {
                 ? Optional.of(new StoreEvent.Failed(read.call(), BUSY, false, PAUSE))
                 : Optional.empty());
     client.send(new ClientMessage.Read(1, new Query.Election(OTHER), false));
-    client.wire().rejects(call -> Optional.empty());
+    client.wire().rejects(_ -> Optional.empty());
     world.run(2);
   }
 
@@ -141,7 +141,7 @@ final class StoreRejectionsTest {
     assertThat(leader.logged).containsExactly(cause);
     assertThat(leader.isValid()).isTrue();
 
-    leader.wire().rejects(call -> Optional.empty());
+    leader.wire().rejects(_ -> Optional.empty());
     world.run(2_200);
     assertThat(leader.denials).containsExactly(Optional.of(cause), Optional.empty());
     assertThat(world.stored(OTHER)).isPresent();
@@ -154,7 +154,7 @@ final class StoreRejectionsTest {
     world.run(30_000);
 
     assertThat(client.logged).singleElement().asString().contains("' is unreadable: ");
-    assertThat(client.denials).containsExactly(Optional.of(client.logged.get(0)));
+    assertThat(client.denials).containsExactly(Optional.of(client.logged.getFirst()));
 
     world.put(Optional.empty());
     world.run(2_200);

@@ -116,7 +116,7 @@ final class StoreServerChangesTest {
     world.servedBy("A");
     world.run(NOTICE_MILLIS);
     loseALeaseTo("B");
-    idle.wire().rejects(call -> Optional.empty());
+    idle.wire().rejects(_ -> Optional.empty());
 
     assertThat(millisUntilItLeadsAlone()).isGreaterThanOrEqualTo(TTL);
   }

@@ -294,7 +294,7 @@ final class StoreStaleReadsTest {
   /** Such a read looks like a lost race, although the write has taken effect. */
   @Test
   void s9_doesNotRejectAWrittenRequestAfterAReadFromBeforeARollback() {
-    Optional<StoredRecord> discarded = rollBackUnseenRenewals(1).get(0);
+    Optional<StoredRecord> discarded = rollBackUnseenRenewals(1).getFirst();
     long asked = updateAndLoseTheReply();
     two.readsOnly(discarded);
     world.run(StoreWorld.CALL_TIMEOUT.toMillis() + 200);

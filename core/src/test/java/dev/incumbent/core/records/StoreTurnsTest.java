@@ -146,7 +146,7 @@ final class StoreTurnsTest {
     one.close();
     world.run(FEW_POLLS);
     assertThat(two.holds()).isPresent();
-    assertThat(world.view().history().get(0).reason()).isEqualTo(EndReason.CLOSED);
+    assertThat(world.view().history().getFirst().reason()).isEqualTo(EndReason.CLOSED);
     assertThat(world.record().knows(one.session())).isFalse();
   }
 

@@ -156,7 +156,7 @@ final class StoreWorld {
   }
 
   void at(long nanos, Runnable action) {
-    agenda.computeIfAbsent(nanos, it -> new ArrayList<>()).add(action);
+    agenda.computeIfAbsent(nanos, _ -> new ArrayList<>()).add(action);
   }
 
   Optional<StoredRecord> stored() {
@@ -233,7 +233,7 @@ final class StoreWorld {
     Optional<Sighting> written = Optional.of(new Sighting(Optional.of(write.next()), server));
     for (StoreClient client : clients) {
       boolean carries = client.wire().watched().contains(write.election());
-      StoreEvent event = new StoreEvent.Changed(write.election(), written.filter(it -> carries));
+      StoreEvent event = new StoreEvent.Changed(write.election(), written.filter(_ -> carries));
       at(nowNanos + MILLI, () -> client.on(event));
     }
   }

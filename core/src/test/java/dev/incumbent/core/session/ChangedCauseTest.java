@@ -19,8 +19,8 @@ final class ChangedCauseTest {
   @ValueSource(booleans = {true, false})
   void s10_reportsEachLastingCauseOnce(boolean cluster) {
     ClientRig rig = client(cluster);
-    refuseFor20Seconds(rig, attempt -> "could not connect");
-    refuseFor20Seconds(rig, attempt -> "untrusted certificate");
+    refuseFor20Seconds(rig, _ -> "could not connect");
+    refuseFor20Seconds(rig, _ -> "untrusted certificate");
     rig.advance(20_000);
     assertThat(rig.acted(ClientAction.Availability.class))
         .satisfiesExactly(

@@ -100,7 +100,7 @@ class ClientReadsTest {
 
     fail(rig, A, FailureCode.NO_QUORUM);
 
-    assertThat(rig.acted(ClientAction.Fail.class).get(0).failure().code())
+    assertThat(rig.acted(ClientAction.Fail.class).getFirst().failure().code())
         .isEqualTo(FailureCode.NO_QUORUM);
   }
 
@@ -111,7 +111,7 @@ class ClientReadsTest {
 
     rig.advance(3_000);
 
-    assertThat(rig.acted(ClientAction.Fail.class).get(0).failure().code())
+    assertThat(rig.acted(ClientAction.Fail.class).getFirst().failure().code())
         .isEqualTo(FailureCode.UNAVAILABLE);
   }
 
@@ -123,7 +123,7 @@ class ClientReadsTest {
 
     rig.advance(2_000);
 
-    Failure failure = rig.acted(ClientAction.Fail.class).get(0).failure();
+    Failure failure = rig.acted(ClientAction.Fail.class).getFirst().failure();
     assertThat(failure.code()).isEqualTo(FailureCode.UNAVAILABLE);
     assertThat(failure.message()).contains(B);
   }

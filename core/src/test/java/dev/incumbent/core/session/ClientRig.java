@@ -249,7 +249,7 @@ final class ClientRig {
   <T extends ClientMessage> T last(Class<T> kind) {
     List<T> sent = sent(kind);
     assertThat(sent).as("sent " + kind.getSimpleName()).isNotEmpty();
-    return sent.get(sent.size() - 1);
+    return sent.getLast();
   }
 
   /** All requests so far whose operation is of that kind. */
@@ -262,7 +262,7 @@ final class ClientRig {
   ClientMessage.Request lastRequest(Class<? extends Operation> kind) {
     List<ClientMessage.Request> requests = requests(kind);
     assertThat(requests).as("requested " + kind.getSimpleName()).isNotEmpty();
-    return requests.get(requests.size() - 1);
+    return requests.getLast();
   }
 
   Operation.Release lastRelease() {
@@ -281,7 +281,7 @@ final class ClientRig {
   RenewedLease lease() {
     List<ClientAction.LeaseMoved> moved = acted(ClientAction.LeaseMoved.class);
     assertThat(moved).as("leases").isNotEmpty();
-    return moved.get(moved.size() - 1).lease();
+    return moved.getLast().lease();
   }
 
   long deadlineMillis() {

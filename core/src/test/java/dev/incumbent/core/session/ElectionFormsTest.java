@@ -146,10 +146,10 @@ class ElectionFormsTest {
         A,
         new ServerMessage.Events(asked.id(), List.of(joined(DECOMPOSED, 2), joined(COMPOSED, 3))));
 
-    assertThat(rig.acted(ClientAction.Resync.class).get(0).views())
+    assertThat(rig.acted(ClientAction.Resync.class).getFirst().views())
         .extracting(ElectionView::election)
         .containsExactly(COMPOSED);
-    assertThat(rig.acted(ClientAction.ObservedEvents.class).get(0).events())
+    assertThat(rig.acted(ClientAction.ObservedEvents.class).getFirst().events())
         .containsExactly(joined(COMPOSED, 3));
   }
 
@@ -162,7 +162,7 @@ class ElectionFormsTest {
     rig.receive(A, new ServerMessage.Resync(id, at(1), views(DECOMPOSED), true));
     rig.receive(A, new ServerMessage.Events(id, List.of(joined(DECOMPOSED, 2))));
 
-    assertThat(rig.acted(ClientAction.Resync.class).get(0).views()).hasSize(1);
+    assertThat(rig.acted(ClientAction.Resync.class).getFirst().views()).hasSize(1);
     assertThat(rig.acted(ClientAction.ObservedEvents.class)).hasSize(1);
   }
 
@@ -191,7 +191,7 @@ class ElectionFormsTest {
   private static void answerRead(ClientRig rig, ElectionName asked, ElectionName... found) {
     ClientMessage.Read read = rig.last(ClientMessage.Read.class);
     assertThat(read.query()).isEqualTo(new Query.Election(asked));
-    List<Long> leases = Stream.of(found).map(it -> -1L).toList();
+    List<Long> leases = Stream.of(found).map(_ -> -1L).toList();
     Answer answer = new Answer.Elections(views(found), leases, false);
     rig.receive(A, new ServerMessage.ReadAnswer(read.id(), answer, 1, true, OptionalLong.empty()));
   }

@@ -128,7 +128,7 @@ class ExplorationTest {
 
   private static void note(
       Map<FencingToken, List<String>> byToken, FencingToken token, String what) {
-    byToken.computeIfAbsent(token, t -> new ArrayList<>()).add(what);
+    byToken.computeIfAbsent(token, _ -> new ArrayList<>()).add(what);
   }
 
   /** Rule 4: a generation that was lost is never moved again, and a lost one stops its holders. */

@@ -122,7 +122,7 @@ final class HandOverRulesTest {
 
     rig.tell(new ClientEvent.HandOver(7, 1, OTHER));
 
-    assertThat(rig.acted(ClientAction.Fail.class).get(0).failure().code())
+    assertThat(rig.acted(ClientAction.Fail.class).getFirst().failure().code())
         .isEqualTo(FailureCode.LEADERSHIP_LOST);
   }
 

@@ -107,7 +107,7 @@ final class HealthRulesTest {
 
   private static Optional<WorkProblem> lastProblem(ClientRig rig) {
     var changes = rig.acted(ClientAction.HealthChanged.class);
-    return changes.get(changes.size() - 1).problem();
+    return changes.getLast().problem();
   }
 
   @Test

@@ -102,7 +102,7 @@ class LeaseRulesTest {
     List<ClientAction> actions =
         rig.receive(A, new ServerMessage.Renewed(rig.session(), renew.renewal(), 1));
 
-    assertThat(actions.get(0)).isInstanceOf(ClientAction.LeaseLost.class);
+    assertThat(actions.getFirst()).isInstanceOf(ClientAction.LeaseLost.class);
     assertThat(ClientRig.acted(actions, ClientAction.Stop.class))
         .containsExactly(new ClientAction.Stop(1, ONE, Cause.LOST));
     assertThat(ClientRig.acted(actions, ClientAction.LeaseMoved.class)).isEmpty();
@@ -111,14 +111,14 @@ class LeaseRulesTest {
   @Test
   void aLaterAcknowledgementStartsANewGeneration() {
     ClientRig rig = ClientRig.leading();
-    long generation = rig.acted(ClientAction.Promote.class).get(0).grant().generation();
+    long generation = rig.acted(ClientAction.Promote.class).getFirst().grant().generation();
     rig.advance(VALID_MILLIS + 10);
     rig.advance(1_000);
 
     rig.acknowledge(A);
 
     List<ClientAction.LeaseMoved> moved = rig.acted(ClientAction.LeaseMoved.class);
-    assertThat(moved.get(moved.size() - 1).generation()).isGreaterThan(generation);
+    assertThat(moved.getLast().generation()).isGreaterThan(generation);
   }
 
   @Test
@@ -218,7 +218,7 @@ class LeaseRulesTest {
   @Test
   void whatAUserThreadSawExpiredIsLost() {
     ClientRig rig = ClientRig.leading();
-    long generation = rig.acted(ClientAction.Promote.class).get(0).grant().generation();
+    long generation = rig.acted(ClientAction.Promote.class).getFirst().grant().generation();
 
     rig.tell(new ClientEvent.LeaseSeenExpired(generation - 1));
     assertThat(rig.acted(ClientAction.Stop.class)).isEmpty();

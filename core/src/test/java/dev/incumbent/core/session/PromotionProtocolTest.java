@@ -214,11 +214,10 @@ class PromotionProtocolTest {
         .isTrue();
     assertThat(promotion(List.of("a", "b"), List.of(), List.of()).isCompleteByGrant("a"::equals))
         .isFalse();
-    assertThat(promotion(List.of("a"), List.of("b"), List.of()).isCompleteByGrant(name -> true))
+    assertThat(promotion(List.of("a"), List.of("b"), List.of()).isCompleteByGrant(_ -> true))
         .isFalse();
     assertThat(
-            promotion(List.of("a"), List.of(), List.of(must("x")), 3)
-                .isCompleteByGrant(name -> true))
+            promotion(List.of("a"), List.of(), List.of(must("x")), 3).isCompleteByGrant(_ -> true))
         .isFalse();
   }
 }

@@ -29,7 +29,7 @@ final class PromotionRulesTest {
   void s4_leadsOnlyAfterEveryFenceWasClaimed() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
     rig.grant(1);
-    ClientAction.Grant grant = rig.acted(ClientAction.Promote.class).get(0).grant();
+    ClientAction.Grant grant = rig.acted(ClientAction.Promote.class).getFirst().grant();
     assertThat(grant.token()).isEqualTo(ONE);
     assertThat(grant.fencesToClaim()).containsExactly("db");
     assertThat(grant.space().cluster()).isEqualTo("c1");
@@ -114,7 +114,7 @@ final class PromotionRulesTest {
             List.of(),
             two));
 
-    ClientAction.Promote promote = rig.acted(ClientAction.Promote.class).get(0);
+    ClientAction.Promote promote = rig.acted(ClientAction.Promote.class).getFirst();
     assertThat(promote.grant().predecessors()).isEqualTo(two);
     assertThat(promote.boundNanos())
         .isEqualTo((rig.nowMillis() + 5_000 + 60_000) * ClientRig.MILLI);

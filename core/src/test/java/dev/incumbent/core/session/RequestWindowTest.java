@@ -37,7 +37,7 @@ class RequestWindowTest {
   @Test
   void keepsAtMost1024NumbersOpen() {
     ClientRig rig = asking(3 * RequestWindow.MAX);
-    ClientMessage.Request first = rig.sent(ClientMessage.Request.class).get(0);
+    ClientMessage.Request first = rig.sent(ClientMessage.Request.class).getFirst();
     assertThat(last(rig).sequence()).isEqualTo(RequestWindow.FIRST);
     answerAllBut(rig, first, RequestWindow.MAX);
 

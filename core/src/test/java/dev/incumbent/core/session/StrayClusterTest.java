@@ -177,7 +177,10 @@ final class StrayClusterTest {
       return;
     }
     String asked =
-        rig.sentTo(address, ClientMessage.Hello.class).get(0).cluster().orElse(welcome.cluster());
+        rig.sentTo(address, ClientMessage.Hello.class)
+            .getFirst()
+            .cluster()
+            .orElse(welcome.cluster());
     rig.receive(
         address,
         asked.equals(welcome.cluster())
@@ -204,6 +207,6 @@ final class StrayClusterTest {
 
   private ClientAction.Availability health() {
     List<ClientAction.Availability> all = rig.acted(ClientAction.Availability.class);
-    return all.get(all.size() - 1);
+    return all.getLast();
   }
 }

@@ -20,7 +20,7 @@ public final class CandidateProcess {
    */
   public record Line(String event, List<String> arguments) {
     public long token() {
-      return Long.parseLong(arguments.get(0));
+      return Long.parseLong(arguments.getFirst());
     }
 
     public long nanos() {
@@ -62,7 +62,7 @@ public final class CandidateProcess {
   public void addLine(String line) {
     List<String> fields = List.of(line.split(" "));
     synchronized (lines) {
-      lines.add(new Line(fields.get(0), fields.subList(1, fields.size())));
+      lines.add(new Line(fields.getFirst(), fields.subList(1, fields.size())));
       lines.notifyAll();
     }
   }
@@ -103,7 +103,7 @@ public final class CandidateProcess {
   /** The most recent matching line, if there is one. */
   public Optional<Line> find(Predicate<Line> filter) {
     synchronized (lines) {
-      return lines.stream().filter(filter).reduce((first, second) -> second);
+      return lines.stream().filter(filter).reduce((_, second) -> second);
     }
   }
 

@@ -42,7 +42,7 @@ public record FaultyClassFile(String file) {
     List<URL> versions = versions();
     Path entry = directory.resolve("broken");
     Path target = entry.resolve(file);
-    try (InputStream faulty = versions.get(versions.size() - 1).openStream()) {
+    try (InputStream faulty = versions.getLast().openStream()) {
       Files.createDirectories(target.getParent());
       Files.copy(faulty, target);
     } catch (IOException e) {

@@ -81,7 +81,7 @@ public final class Figure {
    * measurements are not part of this figure.
    */
   public Figure beside(String name, String besideUnit) {
-    return beside.computeIfAbsent(name, n -> new Figure(besideUnit));
+    return beside.computeIfAbsent(name, _ -> new Figure(besideUnit));
   }
 
   /** All secondary figures, by name. */
@@ -172,7 +172,7 @@ public final class Figure {
       return "none";
     }
     if (values.size() == 1) {
-      return number(values.get(0)) + " " + unit;
+      return number(values.getFirst()) + " " + unit;
     }
     return number(median())
         + " "

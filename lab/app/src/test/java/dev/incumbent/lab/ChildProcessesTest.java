@@ -17,12 +17,12 @@ class ChildProcessesTest {
   void reportsWhyAProcessCannotBeStarted() {
     Path gone = directory.resolve("gone");
     try (ChildProcesses children = new ChildProcesses(gone)) {
-      assertThatThrownBy(() -> children.start(List.of("true"), "program", line -> {}))
+      assertThatThrownBy(() -> children.start(List.of("true"), "program", _ -> {}))
           .hasMessage(
               "cannot start true: its directory " + gone + " was deleted while it was in use");
     }
     try (ChildProcesses children = new ChildProcesses(directory)) {
-      assertThatThrownBy(() -> children.start(List.of("/none/program"), "program", line -> {}))
+      assertThatThrownBy(() -> children.start(List.of("/none/program"), "program", _ -> {}))
           .hasMessageContaining("cannot start /none/program: ")
           .hasMessageContaining("No such file");
     }

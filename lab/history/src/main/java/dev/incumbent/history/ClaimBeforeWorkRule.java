@@ -41,10 +41,10 @@ final class ClaimBeforeWorkRule implements Rule {
   private static Map<String, Set<String>> fencesByElection(History history) {
     Map<String, Set<String>> fences = new HashMap<>();
     for (HistoryEvent.Claimed claim : history.all(HistoryEvent.Claimed.class)) {
-      fences.computeIfAbsent(claim.election(), it -> new TreeSet<>()).add(claim.storage());
+      fences.computeIfAbsent(claim.election(), _ -> new TreeSet<>()).add(claim.storage());
     }
     for (HistoryEvent.Write write : history.all(HistoryEvent.Write.class)) {
-      fences.computeIfAbsent(write.election(), it -> new TreeSet<>()).add(write.storage());
+      fences.computeIfAbsent(write.election(), _ -> new TreeSet<>()).add(write.storage());
     }
     return fences;
   }

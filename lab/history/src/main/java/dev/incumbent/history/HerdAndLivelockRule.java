@@ -59,10 +59,10 @@ final class HerdAndLivelockRule implements Rule {
   private static List<Violation> herds(History history) {
     Map<String, TreeMap<Long, Boolean>> logs = new TreeMap<>();
     for (HistoryEvent.Granted g : history.grants()) {
-      logs.computeIfAbsent(g.election(), e -> new TreeMap<>()).put(g.position(), true);
+      logs.computeIfAbsent(g.election(), _ -> new TreeMap<>()).put(g.position(), true);
     }
     for (HistoryEvent.Ended e : history.all(HistoryEvent.Ended.class)) {
-      logs.computeIfAbsent(e.election(), x -> new TreeMap<>()).put(e.position(), false);
+      logs.computeIfAbsent(e.election(), _ -> new TreeMap<>()).put(e.position(), false);
     }
     List<Violation> violations = new ArrayList<>();
     logs.forEach((election, log) -> {

@@ -15,7 +15,7 @@ public final class History {
   private final Map<Class<?>, List<HistoryEvent>> byType = new LinkedHashMap<>();
 
   public History(List<HistoryEvent> events) {
-    events.forEach(e -> byType.computeIfAbsent(e.getClass(), t -> new ArrayList<>()).add(e));
+    events.forEach(e -> byType.computeIfAbsent(e.getClass(), _ -> new ArrayList<>()).add(e));
   }
 
   /** Returns all events of a type. */

@@ -21,7 +21,7 @@ final class LeaseExclusionRule implements Rule {
             .toList();
     for (HistoryEvent.Valid valid : all) {
       firstValidByToken
-          .computeIfAbsent(valid.election(), e -> new TreeMap<>())
+          .computeIfAbsent(valid.election(), _ -> new TreeMap<>())
           .merge(valid.token(), valid, (a, b) -> a.returnNanos() <= b.returnNanos() ? a : b);
     }
     List<Violation> violations = new ArrayList<>();

@@ -15,7 +15,7 @@ final class LinearizabilityRule implements Rule {
   public List<Violation> check(History history) {
     Map<String, List<HistoryEvent.RegisterUse>> byRegister = new TreeMap<>();
     for (HistoryEvent.RegisterUse operation : history.all(HistoryEvent.RegisterUse.class)) {
-      byRegister.computeIfAbsent(operation.register(), r -> new ArrayList<>()).add(operation);
+      byRegister.computeIfAbsent(operation.register(), _ -> new ArrayList<>()).add(operation);
     }
     List<Violation> violations = new ArrayList<>();
     byRegister.forEach((register, operations) ->

@@ -39,7 +39,7 @@ final class ObserverOrderRule implements Rule {
     NavigableMap<Position, String> events = new TreeMap<>();
     Map<String, List<Observed>> byObserver = new TreeMap<>();
     for (Observed observed : history.all(Observed.class)) {
-      byObserver.computeIfAbsent(observed.observer(), o -> new ArrayList<>()).add(observed);
+      byObserver.computeIfAbsent(observed.observer(), _ -> new ArrayList<>()).add(observed);
       if (!observed.resync() && !agrees(observed, events)) {
         violations.add(
             violation(
@@ -53,17 +53,17 @@ final class ObserverOrderRule implements Rule {
 
   private static boolean agrees(Observed observed, NavigableMap<Position, String> events) {
     return events
-        .merge(Position.of(observed), observed.what(), (first, again) -> first)
+        .merge(Position.of(observed), observed.what(), (first, _) -> first)
         .equals(observed.what());
   }
 
   private static List<Violation> check(
       List<Observed> inOrder, NavigableMap<Position, String> events) {
     List<Violation> violations = new ArrayList<>();
-    if (!inOrder.get(0).resync()) {
-      violations.add(violation(inOrder.get(0), "was told an event before the first resync"));
+    if (!inOrder.getFirst().resync()) {
+      violations.add(violation(inOrder.getFirst(), "was told an event before the first resync"));
     }
-    Position last = Position.of(inOrder.get(0));
+    Position last = Position.of(inOrder.getFirst());
     for (Observed observed : inOrder.subList(1, inOrder.size())) {
       Position at = Position.of(observed);
       if (!observed.resync() && at.compareTo(last) <= 0) {

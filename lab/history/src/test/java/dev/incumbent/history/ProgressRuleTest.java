@@ -15,19 +15,19 @@ class ProgressRuleTest {
 
   @Test
   void acceptsWorkThatContinuesOrResumesInTime() {
-    assertThat(violations(s -> true, s -> s < 10 || s >= 20)).isEmpty();
+    assertThat(violations(_ -> true, s -> s < 10 || s >= 20)).isEmpty();
   }
 
   @Test
   void detectsWorkThatResumesOnlyAfterHealing() {
-    assertThat(violations(s -> s < 10 || s > 30, s -> true))
+    assertThat(violations(s -> s < 10 || s > 30, _ -> true))
         .containsExactly(
             "no leader of counter worked for 10000 ms, more than 10000 ms into slow disk");
   }
 
   @Test
   void detectsAnUnfencedLeaderThatStopsAgain() {
-    assertThat(violations(s -> true, s -> s < 25)).singleElement().asString().contains("lease");
+    assertThat(violations(_ -> true, s -> s < 25)).singleElement().asString().contains("lease");
   }
 
   @Test

@@ -39,7 +39,7 @@ public record DefaultZone(ZoneId zone, String variable) {
     try {
       Path file = Path.of("/usr/share/zoneinfo").resolve(variable.replaceFirst("^:", ""));
       return Files.readString(file, StandardCharsets.ISO_8859_1).matches("(?s)TZif.*,[^\n]*\n");
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException | IllegalArgumentException _) {
       return variable.matches(".*,.*|[A-Z]+0[A-Z]+"); // TZ is a rule itself, such as GMT0BST.
     }
   }

@@ -61,7 +61,7 @@ public final class JobRecord {
   /** Reads the cron expression of a record. */
   public interface CronParser {
     /** Ignores cron schedules. */
-    CronParser NONE = (expression, zone, adjustedForDst, start) -> Optional.empty();
+    CronParser NONE = (_, _, _, _) -> Optional.empty();
 
     /** Returns empty if the expression is not understood. */
     Optional<JobSchedule.Cron> parse(
@@ -133,7 +133,7 @@ public final class JobRecord {
     // Every record repeats the schedule, which takes far longer to parse than the rest.
     Map<String, Optional<JobSchedule>> parsed = new HashMap<>();
     earlier.schedule().ifPresent(it -> parsed.put(fields(it), Optional.of(it)));
-    CronReader once = it -> parsed.computeIfAbsent(cronKey(it), key -> cron(it, parser));
+    CronReader once = it -> parsed.computeIfAbsent(cronKey(it), _ -> cron(it, parser));
     JobStatus status = fold(view, once);
     // A service never succeeds: its failure is over when it runs again.
     return status.schedule().isEmpty() && view.holder().isPresent() ? status.notFailing() : status;
@@ -222,7 +222,7 @@ public final class JobRecord {
   public static Optional<PeriodicRun> runOf(ElectionView.Past past) {
     String own = "\0";
     return parse(
-            past.detail(), own, past.grantedAtMillis(), Optional.empty(), it -> Optional.empty())
+            past.detail(), own, past.grantedAtMillis(), Optional.empty(), _ -> Optional.empty())
         .flatMap(it -> it.isFailed() ? it.lastFailure() : it.lastSuccess())
         .filter(run -> run.host().equals(own))
         .map(run ->
@@ -236,7 +236,7 @@ public final class JobRecord {
 
   /** The status that a leadership recorded at its end. */
   public static Optional<JobStatus> read(ElectionView.Past past) {
-    return read(past, it -> Optional.empty());
+    return read(past, _ -> Optional.empty());
   }
 
   private static Optional<JobStatus> read(ElectionView.Past past, CronReader parser) {
@@ -341,7 +341,7 @@ public final class JobRecord {
       JobStatus status =
           new JobStatus(
               schedule,
-              schedule.map(any -> field(fields, "since").map(it -> time(it[0])).orElse(granted)),
+              schedule.map(_ -> field(fields, "since").map(it -> time(it[0])).orElse(granted)),
               field(fields, "ok").map(it -> run(it, Result.SUCCEEDED, writer)),
               field(fields, "bad").map(it -> run(it, Result.valueOf(it[3]), writer)),
               field(fields, "tries")
@@ -349,7 +349,7 @@ public final class JobRecord {
       Optional<String> writtenBy = field(fields, "token").map(it -> it[0]);
       boolean current = token.map(it -> Long.toString(it.value())).equals(writtenBy);
       return Optional.of(current ? status : status.scheduleOnly());
-    } catch (IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
+    } catch (IllegalArgumentException | IndexOutOfBoundsException | DateTimeException _) {
       return Optional.empty();
     }
   }

@@ -95,7 +95,7 @@ public final class OverdueWatch implements AutoCloseable {
               this::check,
               Math.max(MIN_WAIT_MILLIS, Math.min(waitMillis, MAX_WAIT_MILLIS)),
               TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       close();
     }
   }

@@ -74,7 +74,7 @@ class JobScheduleTest {
     List<Instant> runs = new ArrayList<>(List.of(first));
     Instant end = first.plus(Duration.ofDays(365));
     for (Instant now = first; now.isBefore(end); now = now.plusSeconds(600)) {
-      if (!schedule.isSamePeriod(runs.get(runs.size() - 1), now)) {
+      if (!schedule.isSamePeriod(runs.getLast(), now)) {
         runs.add(now);
       }
     }

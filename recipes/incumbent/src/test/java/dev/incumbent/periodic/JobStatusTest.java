@@ -53,7 +53,7 @@ class JobStatusTest {
     assertThat(status().lastFailure()).contains(failure);
     assertThat(status().failuresAt(now).map(FailedRuns::count)).contains(40);
     assertThat(status().schedule()).contains(schedule);
-    assertThat(JobRecord.runOf(history.get(0))).isEmpty();
+    assertThat(JobRecord.runOf(history.getFirst())).isEmpty();
   }
 
   @Test

@@ -120,7 +120,7 @@ public final class CronSchedule {
     for (String other : HashedFields.sample(text).toList()) {
       try {
         var _ = parse(other, zone);
-      } catch (IllegalArgumentException e) {
+      } catch (IllegalArgumentException _) {
         throw rejected(
             text,
             "for some names it matches no date, as in '%s'. Narrow the range of H, or write a number."
@@ -353,7 +353,7 @@ public final class CronSchedule {
     }
     List<String> time = fields.subList(0, fields.size() - 3);
     return time.stream().noneMatch(it -> it.contains("*") || it.contains("/"))
-        && !time.get(time.size() - 1).equals("0-23");
+        && !time.getLast().equals("0-23");
   }
 
   /** The first scheduled instant strictly after {@code after}. Instants are whole seconds. */

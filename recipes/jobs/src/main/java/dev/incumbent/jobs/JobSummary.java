@@ -53,7 +53,7 @@ public record JobSummary(
           run.isCancelled() ? "cancelled" : run.state().label(),
           started ? run.runner() : "",
           run.startedAt(),
-          run.finishedAt().filter(it -> started).map(it -> Duration.between(run.startedAt(), it)),
+          run.finishedAt().filter(_ -> started).map(it -> Duration.between(run.startedAt(), it)),
           run.state() == RunState.SUCCEEDED || run.isCancelled() ? "" : run.detail());
     }
   }

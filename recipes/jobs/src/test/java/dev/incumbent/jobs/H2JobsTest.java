@@ -83,7 +83,7 @@ class H2JobsTest extends JobControlContract {
     CompletableFuture<List<String>> seenByRetry = new CompletableFuture<>();
     jobs.schedule(
         DAILY.maxAttempts(2),
-        run -> {
+        _ -> {
           if (queued.complete(queued.isDone() ? () -> {} : Lineage.carry(() -> writeLate(jobs)))) {
             throw new IllegalStateException("planted");
           }
@@ -113,7 +113,7 @@ class H2JobsTest extends JobControlContract {
     AtomicBoolean closes = new AtomicBoolean();
     jobs.schedule(
         DAILY,
-        run -> {
+        _ -> {
           started.countDown();
           Await.until(() -> closes.get() && !closing.isInterrupted());
         });
@@ -171,7 +171,7 @@ class H2JobsTest extends JobControlContract {
         };
     jobs.scheduleTransactional(
         how.equals("maxAttempts") ? job.maxAttempts(2) : job,
-        (run, connection) -> {
+        (_, connection) -> {
           write(connection, "own");
           FutureTask<Boolean> task = new FutureTask<>(work);
           switch (how) {

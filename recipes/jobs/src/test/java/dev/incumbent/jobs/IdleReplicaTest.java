@@ -34,7 +34,7 @@ class IdleReplicaTest {
       pool.setMaximumPoolSize(10);
       try (Incumbent incumbent = Incumbent.connect(pool);
           Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(pool)).build()) {
-        jobs.scheduleTransactional(JobDefinition.onRequest("job"), (run, tx) -> {});
+        jobs.scheduleTransactional(JobDefinition.onRequest("job"), (_, _) -> {});
         jobs.runNow("job");
         Await.until(
             () -> jobs.history("job", 1).stream().anyMatch(it -> it.state() == RunState.SUCCEEDED));

@@ -59,7 +59,7 @@ final class JobAttemptTest {
             leadership,
             new JobTableAccess(new JdbcDataSource(), Optional.empty(), Optional.empty()),
             () -> false);
-    return new JobAttempt(run, it -> hasRun.set(true), null).run(Optional.empty());
+    return new JobAttempt(run, _ -> hasRun.set(true), null).run(Optional.empty());
   }
 
   private static <T> T stub(Class<T> type, Map<String, Object> answers) {

@@ -90,7 +90,7 @@ class JobCampaignsTest {
       replica(name, it -> it)
           .scheduleTransactional(
               JobDefinition.of("tick", "*/2 * * * * *", ZoneOffset.UTC).catchUp(100),
-              (run, tx) -> {
+              (run, _) -> {
                 Instant claimed = claims.get("job/tick " + run.leadership().token());
                 if (claimed.isBefore(run.scheduledFor())) {
                   ahead.countDown();
@@ -110,12 +110,12 @@ class JobCampaignsTest {
             .map(Incumbent.class::cast)
             .findFirst()
             .orElseThrow();
-    jobs.schedule(DAILY, run -> {});
+    jobs.schedule(DAILY, _ -> {});
     stopClockAt(day(1).minusMillis(900));
     Await.until(() -> !claims.isEmpty());
 
     Await.answer(jobs.drain());
-    jobs.schedule(daily("later"), run -> {});
+    jobs.schedule(daily("later"), _ -> {});
     Await.until(() -> leaders() == 0);
     stopClockAt(day(1).plusSeconds(61));
     Await.until(() -> incumbent.coordinator().problems().size() == 2);
@@ -132,11 +132,11 @@ class JobCampaignsTest {
   void aDrainedReplicaDoesNotRestoreAJobThatWasRemoved() throws Exception {
     Jobs jobs = replica("a", JobCampaignsTest::testClock);
     Await.answer(jobs.drain());
-    jobs.schedule(DAILY, run -> {});
-    jobs.schedule(daily("kept"), run -> {});
+    jobs.schedule(DAILY, _ -> {});
+    jobs.schedule(daily("kept"), _ -> {});
     jobs.store().remove(DAILY.name());
     for (boolean paused : List.of(true, false)) {
-      boolean unused = paused ? jobs.pause("kept") : jobs.resume("kept");
+      boolean _ = paused ? jobs.pause("kept") : jobs.resume("kept");
       Await.until(() -> jobs.findPolled("kept").filter(it -> it.paused() == paused).isPresent());
     }
 
@@ -146,8 +146,8 @@ class JobCampaignsTest {
   @Test
   void onlyTheDatabasesClockStartsARunAndEachInstantHasOneCampaignAhead() throws Exception {
     Jobs jobs = replica("a", JobCampaignsTest::testClock);
-    jobs.schedule(DAILY, run -> {});
-    jobs.schedule(daily("urgent").skipAfter(Duration.ofSeconds(30)), run -> {});
+    jobs.schedule(DAILY, _ -> {});
+    jobs.schedule(daily("urgent").skipAfter(Duration.ofSeconds(30)), _ -> {});
 
     stopClockAt(day(1).minusMillis(900));
     Await.until(() -> !claims.isEmpty());
@@ -165,7 +165,7 @@ class JobCampaignsTest {
   void aReplicaIsElectedAheadForNoMoreJobsThanItsLimit() throws Exception {
     Jobs jobs = replica("a", it -> testClock(it).maxElectedAhead(2));
     for (int i = 0; i < 6; i++) {
-      jobs.schedule(daily("job" + i), run -> {});
+      jobs.schedule(daily("job" + i), _ -> {});
     }
 
     Instant start = Instant.now();
@@ -184,7 +184,7 @@ class JobCampaignsTest {
     CountDownLatch resumes = new CountDownLatch(1);
     AtomicInteger running = new AtomicInteger();
     JobTask task =
-        run -> {
+        _ -> {
           running.incrementAndGet();
           resumes.await();
         };
@@ -211,7 +211,7 @@ class JobCampaignsTest {
     for (String name : List.of("a", "b", "c")) {
       Jobs jobs = replica(name, JobCampaignsTest::testClock);
       for (int i = 0; i < count; i++) {
-        jobs.scheduleTransactional(daily("job" + i), (run, tx) -> done.countDown());
+        jobs.scheduleTransactional(daily("job" + i), (_, _) -> done.countDown());
       }
       replicas.add(jobs);
     }
@@ -231,7 +231,7 @@ class JobCampaignsTest {
     Await.until(done);
     Await.until(() -> leaders() == 0);
 
-    assertThat(replicas.get(0).list()).allMatch(it -> it.lastSuccess().isPresent());
+    assertThat(replicas.getFirst().list()).allMatch(it -> it.lastSuccess().isPresent());
     assertThat(count("written"))
         .as("a grant and a release per run; a standby adds two")
         .isBetween(2 * count, 4 * count);
@@ -245,7 +245,7 @@ class JobCampaignsTest {
     for (JobDefinition job : List.of(DAILY, daily("urgent").skipAfter(Duration.ofSeconds(14)))) {
       jobs.scheduleTransactional(
           job,
-          (run, tx) -> {
+          (_, _) -> {
             started.countDown();
             resumes.await();
           });
@@ -263,7 +263,7 @@ class JobCampaignsTest {
   @Test
   void aSecondaryCampaignsOnlyForARunThatNoOtherReplicaHasStartedWithinItsDelay() throws Exception {
     Jobs secondary = replica("b", it -> testClock(it).secondary(true));
-    secondary.schedule(DAILY, run -> {});
+    secondary.schedule(DAILY, _ -> {});
     for (long millis : new long[] {-900, 1_900}) {
       stopClockAt(day(1).plusMillis(millis));
       // Several polls.
@@ -272,7 +272,7 @@ class JobCampaignsTest {
     assertThat(claims).isEmpty();
 
     Jobs primary = replica("a", JobCampaignsTest::testClock);
-    primary.schedule(DAILY, run -> {});
+    primary.schedule(DAILY, _ -> {});
     assertThat(awaitRun(secondary, "daily", day(1), RunState.SUCCEEDED).runner()).isEqualTo("a");
     primary.close();
     stopClockAt(day(2).plusSeconds(3));
@@ -325,7 +325,7 @@ class JobCampaignsTest {
   /** Adds the latency to each statement and commit. */
   private <T> T delayed(Class<T> type, Object target) {
     InvocationHandler calls =
-        (proxy, method, args) -> {
+        (_, method, args) -> {
           if (method.getName().startsWith("execute") || method.getName().equals("commit")) {
             Thread.sleep(latencyMillis);
           }

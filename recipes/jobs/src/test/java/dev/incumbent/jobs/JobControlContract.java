@@ -77,7 +77,7 @@ abstract class JobControlContract extends JobsContract {
   void readsTheNewestRunsOfEachJobByKeyAndByRange() throws Exception {
     Jobs jobs = replica("a");
     for (String name : List.of("long", "short", "new")) {
-      jobs.schedule(JobDefinition.onRequest(name), run -> {});
+      jobs.schedule(JobDefinition.onRequest(name), _ -> {});
     }
     jobs.close();
     for (Map.Entry<String, Integer> job : Map.of("long", 120, "short", 3).entrySet()) {
@@ -123,7 +123,7 @@ abstract class JobControlContract extends JobsContract {
 
   @Test
   void theDatabaseFiltersAndLimitsFailuresAndASearchIsText() throws Exception {
-    replica("a").schedule(JobDefinition.onRequest("new"), run -> {});
+    replica("a").schedule(JobDefinition.onRequest("new"), _ -> {});
     String missed = JobCodec.missed(Instant.ofEpochSecond(20), Instant.ofEpochSecond(25)) + ".";
     insertRun("a_b", 1, 1, "failed", "Disk 'x' is 100% full! \\ {table} ?");
     insertRun("a_b", 2, 2, "unknown", "Disk is 1000 full");
@@ -157,7 +157,7 @@ abstract class JobControlContract extends JobsContract {
       replica(name)
           .schedule(
               DAILY,
-              run -> {
+              _ -> {
                 if (attempts.incrementAndGet() == 1) {
                   try {
                     new CountDownLatch(1).await();
@@ -190,7 +190,7 @@ abstract class JobControlContract extends JobsContract {
     CountDownLatch resumes = new CountDownLatch(1);
     jobs.scheduleTransactional(
         DAILY,
-        (run, tx) -> {
+        (_, tx) -> {
           started.countDown();
           awaitIgnoringInterrupts(resumes);
           write(tx, "too late");
@@ -220,7 +220,7 @@ abstract class JobControlContract extends JobsContract {
     Jobs jobs = replica("a");
     jobs.schedule(
         DAILY.backoff(Duration.ofHours(1)),
-        run -> {
+        _ -> {
           throw new IllegalStateException("boom" + "😀".repeat(2_000));
         });
     setClock(day(1));
@@ -242,7 +242,7 @@ abstract class JobControlContract extends JobsContract {
   @Test
   void j5_skipsOneInstantAndKeepsThoseThatAreDue() throws Exception {
     Jobs jobs = daily("a");
-    jobs.schedule(JobDefinition.onRequest("manual"), run -> {});
+    jobs.schedule(JobDefinition.onRequest("manual"), _ -> {});
     jobs.pause("daily");
     setClock(day(1));
 
@@ -282,7 +282,7 @@ abstract class JobControlContract extends JobsContract {
     JobDefinition job = JobDefinition.of("daily", "30 2 * * *", ZoneId.of("Europe/Berlin"));
     setClock(march.minusSeconds(7_200));
     Jobs jobs = replica("a");
-    jobs.schedule(job.withoutDstAdjustment(), run -> {});
+    jobs.schedule(job.withoutDstAdjustment(), _ -> {});
     assertThat(jobs.store().get("daily").nextRun()).contains(march.plus(Duration.ofMinutes(1_410)));
     jobs.reschedule(job);
 
@@ -328,7 +328,7 @@ abstract class JobControlContract extends JobsContract {
           assertThat(jobs.unschedule("daily")).isTrue();
           run.throwIfStopping();
         });
-    jobs.schedule(JobDefinition.onRequest("other"), run -> {});
+    jobs.schedule(JobDefinition.onRequest("other"), _ -> {});
 
     setClock(day(2));
     awaitRun(jobs, "daily", day(1), RunState.SUCCEEDED);
@@ -340,7 +340,7 @@ abstract class JobControlContract extends JobsContract {
     jobs.store().remove("daily");
     JobTester.run(jobs, "other", day(1));
     assertThat(jobs.list()).extracting(JobInfo::name).containsExactly("other");
-    jobs.schedule(DAILY, run -> {});
+    jobs.schedule(DAILY, _ -> {});
     JobTester.run(jobs, "daily", day(0));
   }
 
@@ -348,8 +348,8 @@ abstract class JobControlContract extends JobsContract {
   void aRemovedJobLeavesNeitherARowNorAnElection() throws Exception {
     Jobs jobs = replica("a");
     CountDownLatch ends = new CountDownLatch(1);
-    jobs.schedule(JobDefinition.onRequest("never-ran"), run -> {});
-    jobs.schedule(DAILY, run -> ends.await());
+    jobs.schedule(JobDefinition.onRequest("never-ran"), _ -> {});
+    jobs.schedule(DAILY, _ -> ends.await());
     setClock(day(1));
     awaitRun(jobs, "daily", day(1), RunState.RUNNING);
     jobs.unschedule("never-ran");
@@ -370,7 +370,7 @@ abstract class JobControlContract extends JobsContract {
             .elections()
             .list("job/", "", 9, Freshness.LINEARIZABLE);
     assertThat(Await.answer(listing).value().elections()).isEmpty();
-    jobs.schedule(DAILY, run -> {});
+    jobs.schedule(DAILY, _ -> {});
     JobTester.run(jobs, "daily", day(0));
   }
 
@@ -381,7 +381,7 @@ abstract class JobControlContract extends JobsContract {
     Jobs jobs = replica("a", database(), it -> it.shutdownTimeout(Duration.ZERO));
     jobs.schedule(
         DAILY,
-        run -> {
+        _ -> {
           try {
             started.incrementAndGet();
             new CountDownLatch(1).await();
@@ -454,9 +454,9 @@ abstract class JobControlContract extends JobsContract {
     job = setting.endsWith("SKIP") ? job.onUnknownOutcome(UnknownOutcome.SKIP) : job;
     Jobs jobs = replica("a");
     if (setting.equals("a transaction")) {
-      jobs.scheduleTransactional(job, (run, connection) -> Integer.parseInt("x"));
+      jobs.scheduleTransactional(job, (_, _) -> Integer.parseInt("x"));
     } else {
-      jobs.schedule(job, run -> Integer.parseInt("x"));
+      jobs.schedule(job, _ -> Integer.parseInt("x"));
     }
     setClock(day(1));
 

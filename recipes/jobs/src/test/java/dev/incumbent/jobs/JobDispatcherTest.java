@@ -119,7 +119,7 @@ class JobDispatcherTest implements JobDispatcher.Host {
         plan.step(rows.get("retried"), ahead, new JobPlan.Leader("a", 1)).orElseThrow().row();
     rows.put("retried", row.withLatest(plan.failed(row.latest().orElseThrow(), ahead, "")));
     rows.compute(
-        "requested", (name, it) -> JobPlan.requested(it, Optional.empty(), ahead).orElseThrow());
+        "requested", (_, it) -> JobPlan.requested(it, Optional.empty(), ahead).orElseThrow());
 
     pollAt(START.plusSeconds(1));
 
@@ -243,7 +243,7 @@ class JobDispatcherTest implements JobDispatcher.Host {
     add("ahead", "0 1 * * * *").hold = JobHold.STARTING;
     add("requested", "@yearly").hold = JobHold.STARTING;
     rows.compute(
-        "requested", (name, it) -> JobPlan.requested(it, Optional.empty(), now).orElseThrow());
+        "requested", (_, it) -> JobPlan.requested(it, Optional.empty(), now).orElseThrow());
     add("free", "@hourly");
 
     pollAt(hour(1).plusSeconds(59));

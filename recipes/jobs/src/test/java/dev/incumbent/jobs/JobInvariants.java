@@ -154,7 +154,7 @@ final class JobInvariants {
       // To the job, two jumps without a poll between them are one, in which time has passed.
       Instant from =
           unnoticedReturn
-              .map(it -> shownWhileBehind.get(shownWhileBehind.size() - 1).from())
+              .map(_ -> shownWhileBehind.getLast().from())
               .filter(time.plus(skew)::isAfter)
               .orElse(time.plus(skew));
       shownWhileBehind.add(new Span(from, Instant.MAX));
@@ -277,7 +277,7 @@ final class JobInvariants {
 
   /** Called before {@link #wrote}. Only for a job that no delay of seconds can cost an instant. */
   void checkRetryYield(JobDefinition job, Step step) {
-    RunRecord run = step.runs().get(0);
+    RunRecord run = step.runs().getFirst();
     if (hasClockStepped
         || isRetryRequested
         || job.catchUp() < 1_000
@@ -305,7 +305,7 @@ final class JobInvariants {
         latest
             .filter(JobRow::isOpen)
             .map(RunRecord::number)
-            .equals(Optional.of(run.number()).filter(it -> isRetry)),
+            .equals(Optional.of(run.number()).filter(_ -> isRetry)),
         "J-2: a run started while another was open, or an ended run started again");
     check(
         run.attempts() - run.failures() <= JobPlan.MAX_INTERRUPTIONS,
@@ -345,8 +345,8 @@ final class JobInvariants {
             .map(Instant::parse)
             .toList();
     // What a long jump records as missed is owed again when the clock returns.
-    Instant last = ends.get(ends.size() - 1);
-    missed.add(new Span(ends.get(0), skewAtRead.toDays() > 0 ? time : last));
+    Instant last = ends.getLast();
+    missed.add(new Span(ends.getFirst(), skewAtRead.toDays() > 0 ? time : last));
   }
 
   void codeRuns(Instant time, RunRecord run, UnknownOutcome policy) {

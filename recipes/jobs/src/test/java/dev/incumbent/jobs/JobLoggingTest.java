@@ -72,7 +72,7 @@ class JobLoggingTest {
 
   private Jobs start(String application) {
     Jobs jobs = builder().application(application).build();
-    jobs.schedule(JOB, run -> {});
+    jobs.schedule(JOB, _ -> {});
     return jobs;
   }
 
@@ -104,13 +104,13 @@ class JobLoggingTest {
     JobDefinition paused = JobDefinition.of("paused", "* * * * * *", ZoneId.of("UTC"));
     Semaphore end = new Semaphore(0);
     try (Jobs jobs = builder().maxConcurrentRuns(1).build()) {
-      jobs.schedule(JOB, run -> end.acquire());
-      jobs.schedule(paused, run -> {});
+      jobs.schedule(JOB, _ -> end.acquire());
+      jobs.schedule(paused, _ -> {});
       jobs.pause("paused");
       jobs.runNow("cleanup");
       Await.until(end::hasQueuedThreads);
       lines.clear();
-      jobs.schedule(waiting, run -> {});
+      jobs.schedule(waiting, _ -> {});
       Instant missed = Instant.now().plusSeconds(4);
       Await.until(() -> Instant.now().isAfter(missed));
       jobs.resume("paused");
@@ -121,9 +121,9 @@ class JobLoggingTest {
 
       Await.until(() -> !lines("'waiting': Missed").isEmpty());
       Await.until(() -> !lines("'paused': Missed").isEmpty());
-      assertThat(lines("'waiting': Missed").get(0))
+      assertThat(lines("'waiting': Missed").getFirst())
           .contains("slots were full (max-concurrent-runs is 1)");
-      assertThat(lines("'paused': Missed").get(0)).doesNotContain("slots");
+      assertThat(lines("'paused': Missed").getFirst()).doesNotContain("slots");
     }
   }
 
@@ -136,10 +136,10 @@ class JobLoggingTest {
     Semaphore failures = new Semaphore(1);
     Semaphore end = new Semaphore(0);
     try (Jobs jobs = builder().maxConcurrentRuns(1).build()) {
-      jobs.schedule(JOB, run -> end.acquire());
+      jobs.schedule(JOB, _ -> end.acquire());
       jobs.schedule(
           failing,
-          run -> {
+          _ -> {
             if (failures.tryAcquire()) {
               throw new IllegalStateException("planned failure");
             }
@@ -155,7 +155,7 @@ class JobLoggingTest {
       jobs.runNow("failing");
 
       Await.until(() -> !lines("'failing': Missed").isEmpty());
-      assertThat(lines("'failing': Missed").get(0)).doesNotContain("slots");
+      assertThat(lines("'failing': Missed").getFirst()).doesNotContain("slots");
     }
   }
 
@@ -195,13 +195,13 @@ class JobLoggingTest {
     try (Jobs jobs = builder().build()) {
       jobs.schedule(
           JOB,
-          run -> {
+          _ -> {
             throw new IllegalStateException(error);
           });
       jobs.runNow("cleanup");
 
       Await.until(() -> !lines(error).isEmpty());
-      assertThat(jobs.history("cleanup", 1).get(0).detail())
+      assertThat(jobs.history("cleanup", 1).getFirst().detail())
           .endsWith("pay --password *** https://pay");
     }
   }
@@ -211,13 +211,13 @@ class JobLoggingTest {
     try (Jobs jobs = builder().build()) {
       jobs.schedule(
           JOB,
-          run -> {
+          _ -> {
             throw new IllegalStateException("x".repeat(2_000), new ArithmeticException("overflow"));
           });
       jobs.runNow("cleanup");
 
       Await.until(() -> !lines("failed and is not retried").isEmpty());
-      assertThat(jobs.history("cleanup", 1).get(0).detail())
+      assertThat(jobs.history("cleanup", 1).getFirst().detail())
           .endsWith("…; caused by java.lang.ArithmeticException: overflow");
     }
   }
@@ -228,8 +228,8 @@ class JobLoggingTest {
     try (Incumbent chosen = Incumbent.connect(database, config);
         Jobs withTtl = Jobs.builder(chosen, FencedDataSource.of(database)).build();
         Jobs jobs = builder().build()) {
-      withTtl.schedule(JobDefinition.onRequest("export"), run -> {});
-      jobs.schedule(JOB.skipAfter(Duration.ofSeconds(15)), run -> {});
+      withTtl.schedule(JobDefinition.onRequest("export"), _ -> {});
+      jobs.schedule(JOB.skipAfter(Duration.ofSeconds(15)), _ -> {});
 
       assertThat(lines("Job 'export' runs on request with a lease of 10s.")).hasSize(1);
       assertThat(lines("Berlin' with a lease of 5s;")).hasSize(1);
@@ -245,21 +245,21 @@ class JobLoggingTest {
         Jobs billing = builder().application("billing").build();
         Jobs heir = builder().application("billing").takesOverFrom("blog", "shop").build()) {
       JobTester.run(shop, "cleanup", Instant.EPOCH);
-      assertThatThrownBy(() -> billing.schedule(other, run -> {}))
+      assertThatThrownBy(() -> billing.schedule(other, _ -> {}))
           .hasMessageContainingAll("'cleanup'", "'shop'", "'billing'", "takes-over-from=shop");
       assertThat(lines("changes from")).isEmpty();
 
-      heir.schedule(JOB, run -> {});
+      heir.schedule(JOB, _ -> {});
       assertThat(heir.history("cleanup", 9)).hasSize(1);
       heir.unschedule("cleanup");
 
       Await.until(() -> !lines("'shop' is also scheduled by application 'billing'").isEmpty());
       shop.unschedule("cleanup");
-      shop.schedule(JOB, run -> {});
-      var unused = shop.drain();
+      shop.schedule(JOB, _ -> {});
+      var _ = shop.drain();
       shop.join();
       JobTester.run(shop, "cleanup", Instant.EPOCH);
-      billing.schedule(JOB, run -> {});
+      billing.schedule(JOB, _ -> {});
       assertThatThrownBy(() -> start("shop")).hasMessageContaining("takes-over-from=billing");
     }
   }
@@ -267,8 +267,8 @@ class JobLoggingTest {
   @Test
   void j9_aDrainedReplicaNeitherTakesAJobNorRunsAnothersAfterItJoins() {
     try (Jobs web = builder().application("web").build()) {
-      var unused = web.drain();
-      web.schedule(JOB, run -> {});
+      var _ = web.drain();
+      web.schedule(JOB, _ -> {});
       start("worker").close();
       web.reschedule(JOB);
       web.runNow("cleanup");
@@ -290,7 +290,7 @@ class JobLoggingTest {
           application -> {
             try (Jobs jobs = builder().application(application).build()) {
               together.await();
-              jobs.schedule(job, run -> {});
+              jobs.schedule(job, _ -> {});
               return true;
             } catch (Exception e) {
               assertThat(e).hasMessageContaining("belongs to application");
@@ -307,10 +307,10 @@ class JobLoggingTest {
   @Test
   void j3_theFailureOfAJobWithoutRetriesNamesTheSetting() {
     try (Jobs jobs = builder().build()) {
-      jobs.schedule(JobDefinition.of("pay", "* * * * * *"), run -> Integer.parseInt("x"));
+      jobs.schedule(JobDefinition.of("pay", "* * * * * *"), _ -> Integer.parseInt("x"));
 
       Await.until(() -> !lines("failed and is not retried").isEmpty());
-      assertThat(lines("failed and is not retried").get(0)).contains("set its maxAttempts");
+      assertThat(lines("failed and is not retried").getFirst()).contains("set its maxAttempts");
     }
   }
 
@@ -318,9 +318,8 @@ class JobLoggingTest {
   void j4_aJobWithoutAZoneFollowsTheStoredOneAndLogsIt() throws Exception {
     try (Jobs first = builder().build();
         Jobs jobs = builder().build()) {
-      first.schedule(
-          JobDefinition.of("leap", "0 4 29 2 *", ZoneId.of("Asia/Kathmandu")), run -> {});
-      jobs.schedule(JobDefinition.of("leap", "0 4 29 2 *"), run -> {});
+      first.schedule(JobDefinition.of("leap", "0 4 29 2 *", ZoneId.of("Asia/Kathmandu")), _ -> {});
+      jobs.schedule(JobDefinition.of("leap", "0 4 29 2 *"), _ -> {});
       assertThat(lines("keeps its stored one, Asia/Kathmandu")).hasSize(1);
 
       first.reschedule(JobDefinition.of("leap", "0 4 29 2 *", ZoneId.of("Pacific/Marquesas")));
@@ -329,7 +328,7 @@ class JobLoggingTest {
     }
     execute("UPDATE incumbent_job SET schedule = '0 4 29 2 * Mars/Gale'");
     try (Jobs jobs = builder().build()) {
-      assertThatThrownBy(() -> jobs.schedule(JobDefinition.of("leap", "0 4 29 2 *"), run -> {}))
+      assertThatThrownBy(() -> jobs.schedule(JobDefinition.of("leap", "0 4 29 2 *"), _ -> {}))
           .hasMessageContaining("Mars/Gale");
     }
   }
@@ -338,9 +337,9 @@ class JobLoggingTest {
   void j4_aReplicaStoresItsScheduleAgainAfterACanaryAndWarns() {
     try (Jobs stable = start("shop");
         Jobs withoutCron = builder().cronEnabled(false).build()) {
-      withoutCron.schedule(JOB, run -> {});
+      withoutCron.schedule(JOB, _ -> {});
       try (Jobs canary = builder().build()) {
-        canary.schedule(JobDefinition.of("cleanup", "* * * * * *", ZoneId.of("UTC")), run -> {});
+        canary.schedule(JobDefinition.of("cleanup", "* * * * * *", ZoneId.of("UTC")), _ -> {});
       }
 
       Await.until(() -> !lines("stored its own again").isEmpty());
@@ -356,9 +355,9 @@ class JobLoggingTest {
     String clock = "(SELECT millis FROM test_clock)";
     try (Jobs blue = builder().clock(clock).build();
         Jobs green = builder().clock(clock).build()) {
-      blue.schedule(JobDefinition.of("billing", "0 4 * * *", ZoneId.of("UTC")), run -> {});
+      blue.schedule(JobDefinition.of("billing", "0 4 * * *", ZoneId.of("UTC")), _ -> {});
       Await.answer(blue.drain());
-      green.schedule(JobDefinition.of("billing", "0 2 * * *", ZoneId.of("UTC")), run -> {});
+      green.schedule(JobDefinition.of("billing", "0 2 * * *", ZoneId.of("UTC")), _ -> {});
       execute("UPDATE test_clock SET millis = 5 * 3600000");
       JobsContract.awaitRun(green, "billing", Instant.ofEpochSecond(7_200), RunState.SUCCEEDED);
       Await.answer(green.drain());
@@ -424,7 +423,7 @@ class JobLoggingTest {
     execute("CREATE TABLE test_clock AS SELECT 0 AS millis");
     String clock = JobTable.clockOf(SqlDialect.H2) + " + (SELECT millis FROM test_clock)";
     try (Jobs jobs = builder().clock(clock).build()) {
-      jobs.schedule(JOB, run -> returns.acquireUninterruptibly());
+      jobs.schedule(JOB, _ -> returns.acquireUninterruptibly());
       JobTester.run(jobs, "cleanup", Instant.EPOCH);
       jobs.runNow("cleanup");
       Await.until(returns::hasQueuedThreads);
@@ -452,14 +451,14 @@ class JobLoggingTest {
                 .pollInterval(Duration.ofMillis(20))
                 .clock(clock)
                 .build()) {
-      jobs.schedule(JOB, run -> returns.acquireUninterruptibly());
+      jobs.schedule(JOB, _ -> returns.acquireUninterruptibly());
       JobTester.run(jobs, "cleanup", Instant.EPOCH);
       jobs.runNow("cleanup");
       Await.until(returns::hasQueuedThreads);
       try {
         // The attempt has its own runner, which a new definition does not replace.
         jobs.reschedule(JOB);
-        standby.schedule(JOB, run -> {});
+        standby.schedule(JOB, _ -> {});
         execute("UPDATE test_clock SET millis = millis + 3600000");
         awaitProblem(Kind.SLOW, "far longer");
 
@@ -519,7 +518,7 @@ class JobLoggingTest {
       CountDownLatch started = new CountDownLatch(1);
       jobs.schedule(
           JOB,
-          run -> {
+          _ -> {
             started.countDown();
             new CountDownLatch(1).await();
           });

@@ -437,7 +437,7 @@ class JobPlanTest extends JobPlanFixture {
     assertThat(runAt(minute(191))).isEmpty();
 
     assertThat(missed).singleElement().extracting(RunRecord::scheduledFor).isEqualTo(hour(2));
-    assertThat(missed.get(0).detail()).contains("from " + hour(2) + " to " + hour(3));
+    assertThat(missed.getFirst().detail()).contains("from " + hour(2) + " to " + hour(3));
     assertThat(runAt(minute(220))).containsExactly(minute(220));
     assertThat(missed).hasSize(1);
   }

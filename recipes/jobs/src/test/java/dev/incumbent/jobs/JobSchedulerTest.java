@@ -26,7 +26,7 @@ final class JobSchedulerTest {
     try (keepsDatabase;
         Incumbent incumbent = Incumbent.connect(this::failingOnce);
         Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(database)).build()) {
-      jobs.schedule(JobDefinition.onRequest("report"), run -> ran.countDown());
+      jobs.schedule(JobDefinition.onRequest("report"), _ -> ran.countDown());
       Await.until(failed);
 
       jobs.runNow("report");
@@ -38,7 +38,7 @@ final class JobSchedulerTest {
   private Coordinator failingOnce(ClientConfig config) {
     Coordinator real = Coordinators.connect("mem:" + UUID.randomUUID(), config);
     InvocationHandler calls =
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           if (method.getName().equals("health")
               && Thread.currentThread().getName().equals("incumbent-jobs")
               && failed.getCount() > 0) {

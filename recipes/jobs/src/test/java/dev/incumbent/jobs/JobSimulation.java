@@ -119,7 +119,7 @@ final class JobSimulation {
             .onUnknownOutcome(
                 transactional ? UnknownOutcome.RUN_AGAIN : pick(List.of(UnknownOutcome.values())))
             .catchUp(pick(List.of(1, 3, 1_000)));
-    newest = version(SCHEDULES.get(0));
+    newest = version(SCHEDULES.getFirst());
     secondaries = (int) Math.max(0, seed % 6 - 2);
   }
 
@@ -255,7 +255,7 @@ final class JobSimulation {
   }
 
   private void request() throws SQLException {
-    Optional<Instant> instant = Optional.of(START).filter(it -> random.nextBoolean());
+    Optional<Instant> instant = Optional.of(START).filter(_ -> random.nextBoolean());
     if (control().request(instant)) {
       invariants.requested(time, instant);
       // The scheduler starts a requested retry too soon for a regular cancellation to meet it.
@@ -375,7 +375,7 @@ final class JobSimulation {
     if (running.contains(replica) == isInService) {
       return;
     }
-    boolean unused = isInService ? running.add(replica) : running.remove(replica);
+    boolean _ = isInService ? running.add(replica) : running.remove(replica);
     invariants.running(
         time, running.stream().map(it -> intended(it.plan().job())).collect(Collectors.toSet()));
   }

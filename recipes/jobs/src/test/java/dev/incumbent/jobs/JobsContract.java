@@ -169,7 +169,7 @@ abstract class JobsContract {
                 jobs.history(job, 10).stream()
                     .filter(it -> it.scheduledFor().equals(instant) && it.state() == state)
                     .toList()));
-    return found.get(0);
+    return found.getFirst();
   }
 
   /** As code does that is blocked in a socket, or in a paused process. */
@@ -177,7 +177,7 @@ abstract class JobsContract {
     while (latch.getCount() > 0) {
       try {
         latch.await();
-      } catch (InterruptedException ignored) {
+      } catch (InterruptedException _) {
         // That is the point.
       }
     }
@@ -198,7 +198,7 @@ abstract class JobsContract {
         .schedule(
             DAILY,
             run -> {
-              var unused = run.leadership().stopSignal().asStage().thenAccept(stopped::complete);
+              var _ = run.leadership().stopSignal().asStage().thenAccept(stopped::complete);
               granted.complete(run.leadership());
             });
     setClock(day(1));
@@ -251,7 +251,7 @@ abstract class JobsContract {
             return state.complete(e.getSQLState());
           }
         };
-    jobs.schedule(DAILY.timeout(Duration.ofSeconds(3)).maxAttempts(1), run -> shard.call(hang));
+    jobs.schedule(DAILY.timeout(Duration.ofSeconds(3)).maxAttempts(1), _ -> shard.call(hang));
 
     setClock(day(1));
 
@@ -262,14 +262,14 @@ abstract class JobsContract {
   void anAuditCountsAJobsWritesButNotItsBookkeeping() throws Exception {
     FencedDataSource database = database();
     Jobs jobs = replica("a", database, it -> it.cronEnabled(false));
-    jobs.scheduleTransactional(DAILY, (run, tx) -> {});
+    jobs.scheduleTransactional(DAILY, (_, _) -> {});
 
     try (FenceAudit audit = FenceAudit.of(database)) {
       JobTester.run(jobs, "daily", day(1));
       assertThatThrownBy(audit::assertAllWritesFenced).hasMessageContaining("committed no write");
     }
     jobs.scheduleTransactional(
-        JobDefinition.of("writer", "0 0 0 * * *", ZoneOffset.UTC), (run, tx) -> write(tx, "own"));
+        JobDefinition.of("writer", "0 0 0 * * *", ZoneOffset.UTC), (_, tx) -> write(tx, "own"));
     try (FenceAudit audit = FenceAudit.of(database)) {
       JobTester.run(jobs, "writer", day(1));
       audit.assertAllWritesFenced();
@@ -277,7 +277,7 @@ abstract class JobsContract {
       FutureTask<Object> forgotten = new FutureTask<>(() -> writeOne(database));
       jobs.schedule(
           JobDefinition.of("forgetful", "0 0 0 * * *", ZoneOffset.UTC),
-          run -> {
+          _ -> {
             new Thread(forgotten, "worker-1").start();
             forgotten.get();
           });
@@ -301,7 +301,7 @@ abstract class JobsContract {
       jobs.scheduleTransactional(DAILY.catchUp(10), (run, tx) -> write(tx, run.scheduledFor()));
       replicas.add(jobs);
     }
-    Jobs jobs = replicas.get(0);
+    Jobs jobs = replicas.getFirst();
 
     setClock(day(4));
     RunRecord fourth = awaitRun(jobs, "daily", day(4), RunState.SUCCEEDED);
@@ -347,7 +347,7 @@ abstract class JobsContract {
     assertThatThrownBy(store::list).hasMessageContaining("incumbent_job does not exist");
     Jobs jobs = replica("a");
     jobs.scheduleTransactional(DAILY, (run, tx) -> write(tx, run.idempotencyKey()));
-    jobs.schedule(JobDefinition.onRequest("DAILY"), run -> {});
+    jobs.schedule(JobDefinition.onRequest("DAILY"), _ -> {});
 
     assertThat(List.of(store.pause("daily"), store.pause("daily"))).containsExactly(true, false);
     setClock(day(1));
@@ -372,11 +372,10 @@ abstract class JobsContract {
   void printsTheSqlOfAMissingTableAndWorksOnceItWasRun() throws Exception {
     FencedDataSource database = database();
     Jobs jobs = replica("a", database, it -> it.createTables(false));
-    assertThatThrownBy(() -> jobs.schedule(DAILY, run -> {}))
-        .hasMessageContaining("incumbent_fence");
+    assertThatThrownBy(() -> jobs.schedule(DAILY, _ -> {})).hasMessageContaining("incumbent_fence");
     database.create();
 
-    assertThatThrownBy(() -> jobs.schedule(DAILY, run -> {}))
+    assertThatThrownBy(() -> jobs.schedule(DAILY, _ -> {}))
         .hasMessageContaining(JobStore.ddl(dialect));
     execute(JobStore.ddl(dialect));
     jobs.schedule(DAILY, run -> write(database, run.scheduledFor()));
@@ -433,7 +432,7 @@ abstract class JobsContract {
     Jobs jobs = replica("a", database, it -> it.shutdownTimeout(Duration.ZERO));
     jobs.scheduleTransactional(
         DAILY,
-        (run, tx) -> {
+        (_, tx) -> {
           tx.createStatement().execute("UPDATE effect SET what = 'job'");
           locked.countDown();
           awaitIgnoringInterrupts(resumes);
@@ -456,7 +455,7 @@ abstract class JobsContract {
   @Test
   void aJobThatIsBehindRunsItsOldInstantAfterItsScheduleHasChanged() throws Exception {
     Jobs jobs = replica("a");
-    jobs.schedule(DAILY, run -> {});
+    jobs.schedule(DAILY, _ -> {});
     jobs.close();
     setClock(day(1));
 

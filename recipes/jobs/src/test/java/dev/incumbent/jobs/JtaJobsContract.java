@@ -88,7 +88,7 @@ abstract class JtaJobsContract {
     write(database);
     incumbent = Incumbent.connect(pool);
     jobs = Jobs.builder(incumbent, database).build();
-    jobs.schedule(REPORT, run -> {});
+    jobs.schedule(REPORT, _ -> {});
   }
 
   @AfterEach
@@ -105,7 +105,7 @@ abstract class JtaJobsContract {
   @ValueSource(booleans = {true, false})
   final void everyCallCommitsByItself(boolean commits) throws Exception {
     Transaction own = MANAGER.getTransaction();
-    jobs.schedule(JobDefinition.onRequest("retired"), run -> {});
+    jobs.schedule(JobDefinition.onRequest("retired"), _ -> {});
     JobTester.run(jobs, "retired", Instant.EPOCH);
     assertThat(jobs.history("retired", 5)).hasSize(1);
     assertThat(jobs.unschedule("retired")).isTrue();
@@ -199,7 +199,7 @@ abstract class JtaJobsContract {
     jobs.close();
 
     assertThat(jobs.pause("report")).isTrue();
-    jobs.schedule(REPORT, run -> {});
+    jobs.schedule(REPORT, _ -> {});
     MANAGER.commit();
     assertThat(notes()).isOne();
   }
@@ -211,7 +211,7 @@ abstract class JtaJobsContract {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {DataSource.class},
-            (proxy, method, arguments) -> {
+            (_, method, arguments) -> {
               borrowers.add(Thread.currentThread());
               return method.invoke(pool, arguments);
             });

@@ -56,7 +56,7 @@ class MariadbStartTest {
   private final TestCoordinator coordinator = TestCoordinator.start();
   private final HikariDataSource pool = new HikariDataSource();
   private final List<String> statements = new CopyOnWriteArrayList<>();
-  private final AtomicReference<Hook> beforeStart = new AtomicReference<>(it -> {});
+  private final AtomicReference<Hook> beforeStart = new AtomicReference<>(_ -> {});
   private final Map<Object, Hook> beforeClose = new ConcurrentHashMap<>();
   private final AtomicInteger runs = new AtomicInteger();
   private Incumbent incumbent;
@@ -94,7 +94,7 @@ class MariadbStartTest {
     jobs = Jobs.builder(incumbent, database).candidate(CANDIDATE).historySize(2).build();
     jobs.scheduleTransactional(
         JobDefinition.onRequest("job"),
-        (run, tx) -> {
+        (run, _) -> {
           space = run.leadership().space();
           runs.incrementAndGet();
         });
@@ -135,7 +135,7 @@ class MariadbStartTest {
   @ValueSource(strings = {"token = token + 1000", "grant_id = repeat('0', 32)"})
   void j2_aStaleLeaderStartsNothing(String claim) throws Exception {
     schedule("");
-    beforeStart.set(it -> column("UPDATE incumbent_fence SET " + claim));
+    beforeStart.set(_ -> column("UPDATE incumbent_fence SET " + claim));
     jobs.runNow("job");
 
     Await.until(() -> statements.stream().anyMatch(it -> it.contains("SAVEPOINT")));
@@ -147,7 +147,7 @@ class MariadbStartTest {
   @Test
   void j5_aRequestThatIsCancelledAfterTheReadDoesNotStart() throws Exception {
     schedule("");
-    beforeStart.set(it -> jobs.cancel("job"));
+    beforeStart.set(_ -> jobs.cancel("job"));
     jobs.runNow("job");
 
     Await.until(() -> statements.stream().anyMatch(it -> it.contains("SAVEPOINT")));
@@ -163,7 +163,7 @@ class MariadbStartTest {
     AtomicReference<String> inTransaction = new AtomicReference<>();
     beforeStart.set(started ->
         beforeClose.put(
-            started, it -> inTransaction.set(column(it, "SELECT @@in_transaction").get(0))));
+            started, it -> inTransaction.set(column(it, "SELECT @@in_transaction").getFirst())));
 
     run();
 
@@ -192,7 +192,7 @@ class MariadbStartTest {
     run();
 
     assertThat(statements).filteredOn(it -> it.contains(START)).hasSize(1);
-    assertThat(jobs.history("job", 1).get(0).token()).isEqualTo(2);
+    assertThat(jobs.history("job", 1).getFirst().token()).isEqualTo(2);
   }
 
   /** It waits at its insert, so it has already updated the job's row. */
@@ -214,12 +214,12 @@ class MariadbStartTest {
       assertThat(column("SELECT scope FROM incumbent_fence FOR UPDATE SKIP LOCKED"))
           .doesNotContain("job/job");
 
-      column("KILL QUERY " + sessions.get(0));
+      column("KILL QUERY " + sessions.getFirst());
       blocker.rollback();
     }
 
     awaitSuccess(2);
-    assertThat(jobs.history("job", 1).get(0))
+    assertThat(jobs.history("job", 1).getFirst())
         .satisfies(run -> assertThat(run.number()).isEqualTo(2))
         .satisfies(run -> assertThat(run.attempts()).isOne())
         .satisfies(run -> assertThat(run.token()).isGreaterThan(2));
@@ -234,7 +234,7 @@ class MariadbStartTest {
     try (Connection blocker = DriverManager.getConnection(url)) {
       blocker.setAutoCommit(false);
       CountDownLatch starting = new CountDownLatch(1);
-      beforeStart.set(it -> {
+      beforeStart.set(_ -> {
         column(blocker, "SELECT 1 FROM incumbent_job WHERE run = 0 AND job = 'job' FOR UPDATE");
         starting.countDown();
       });
@@ -258,8 +258,8 @@ class MariadbStartTest {
   }
 
   private void awaitSuccess(int count) {
-    Await.until(
-        () -> runs.get() == count && jobs.history("job", 1).get(0).state() == RunState.SUCCEEDED);
+    Await.until(() ->
+        runs.get() == count && jobs.history("job", 1).getFirst().state() == RunState.SUCCEEDED);
   }
 
   private static void execute(Connection connection, String sql) throws SQLException {
@@ -287,11 +287,11 @@ class MariadbStartTest {
 
   private <T> T watched(Class<T> type, Object target) {
     InvocationHandler calls =
-        (proxy, method, args) -> {
+        (_, method, args) -> {
           if (method.getName().equals("prepareStatement") && args[0] instanceof String sql) {
             statements.add(sql);
             if (sql.contains(START)) {
-              beforeStart.getAndSet(it -> {}).run((Connection) target);
+              beforeStart.getAndSet(_ -> {}).run((Connection) target);
             }
           }
           if (method.getName().equals("close") && beforeClose.containsKey(target)) {

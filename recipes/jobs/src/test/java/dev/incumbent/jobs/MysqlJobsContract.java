@@ -49,14 +49,14 @@ abstract class MysqlJobsContract extends JobControlContract {
     FencedDataSource database = database();
     Jobs jobs = replica("a", database, it -> it);
     JobTask autocommit =
-        run -> {
+        _ -> {
           try (Connection connection = database.getConnection()) {
             call(connection, "CALL settle()");
           }
         };
     switch (kind) {
       case "transactional" ->
-          jobs.scheduleTransactional(DAILY, (run, tx) -> call(tx, "CALL settle()"));
+          jobs.scheduleTransactional(DAILY, (_, tx) -> call(tx, "CALL settle()"));
       case "autocommit" -> jobs.schedule(DAILY, autocommit);
       case "JdbcFence" ->
           jobs.schedule(
@@ -128,7 +128,7 @@ abstract class MysqlJobsContract extends JobControlContract {
     Jobs jobs = replica("a", database, it -> it);
     jobs.schedule(
         DAILY,
-        run -> {
+        _ -> {
           try (Connection connection = database.getConnection()) {
             assertThatThrownBy(() -> call(connection, "CALL settle()"))
                 .isInstanceOf(OutcomeUnknownException.class);

@@ -208,7 +208,7 @@ class PostgresJobsTest extends JobControlContract {
         });
     jobs.scheduleTransactional(
         JobDefinition.onRequest("short"),
-        (run, tx) -> {
+        (_, tx) -> {
           tx.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
           write(tx, "short");
         });
@@ -226,8 +226,8 @@ class PostgresJobsTest extends JobControlContract {
     assertThat(column(predicateLocks)).isNotEmpty().noneMatch(it -> it.startsWith(JobTable.NAME));
     resumes.countDown();
 
-    Await.until(() -> !JobRow.isOpen(jobs.history("daily", 1).get(0)));
-    assertThat(jobs.history("daily", 1).get(0).detail()).isEmpty();
+    Await.until(() -> !JobRow.isOpen(jobs.history("daily", 1).getFirst()));
+    assertThat(jobs.history("daily", 1).getFirst().detail()).isEmpty();
     assertThat(effects()).containsOnlyOnce("1");
   }
 
@@ -264,7 +264,7 @@ class PostgresJobsTest extends JobControlContract {
     Jobs jobs = replica("a");
     jobs.scheduleTransactional(
         JobDefinition.onRequest("payout"),
-        (run, tx) -> {
+        (_, _) -> {
           throw new IllegalStateException("5 € " + "x".repeat(3_000));
         });
 
@@ -280,7 +280,7 @@ class PostgresJobsTest extends JobControlContract {
     Jobs jobs = replica("a");
     jobs.schedule(
         JobDefinition.onRequest("payout"),
-        run -> {
+        _ -> {
           throw new IllegalStateException() {
             @Override
             public String getMessage() {
@@ -319,19 +319,19 @@ class PostgresJobsTest extends JobControlContract {
     Jobs first = replica("a", database(), it -> it.shutdownTimeout(Duration.ZERO));
     first.scheduleTransactional(
         DAILY.maxAttempts(1),
-        (run, tx) -> {
+        (_, tx) -> {
           write(tx, "half");
           started.countDown();
           try {
             resumes.await();
-          } catch (InterruptedException e) {
+          } catch (InterruptedException _) {
             write(tx, "swallowed");
           }
         });
     startFirstRun();
 
     first.close();
-    assertThat(first.history("daily", 1).get(0).detail()).contains("shutdown");
+    assertThat(first.history("daily", 1).getFirst().detail()).contains("shutdown");
     replica("b").scheduleTransactional(DAILY.maxAttempts(1), hangingOnce(true));
 
     awaitRun(first, "daily", day(1), RunState.SUCCEEDED);
@@ -357,12 +357,12 @@ class PostgresJobsTest extends JobControlContract {
     Jobs jobs = replica("a", database, it -> it);
     jobs.scheduleTransactional(
         DAILY.timeout(Duration.ofSeconds(3)).maxAttempts(1),
-        (run, tx) -> {
+        (_, tx) -> {
           write(tx, "rolled back");
           try (var statement = tx.createStatement()) {
             statement.execute("SELECT pg_sleep(3600)");
           } catch (SQLException e) {
-            boolean unused = Thread.interrupted();
+            boolean _ = Thread.interrupted();
             write(database, e.getSQLState());
           }
         });
@@ -387,7 +387,7 @@ class PostgresJobsTest extends JobControlContract {
     JobDefinition job = DAILY.timeout(Duration.ofMillis(100));
     first.schedule(
         job,
-        run -> {
+        _ -> {
           hung.incrementAndGet();
           awaitIgnoringInterrupts(resumes);
         });
@@ -396,7 +396,7 @@ class PostgresJobsTest extends JobControlContract {
     // Several polls.
     Thread.sleep(1_000);
 
-    replica("b").schedule(DAILY, run -> {});
+    replica("b").schedule(DAILY, _ -> {});
 
     assertThat(awaitRun(first, "daily", day(1), RunState.SUCCEEDED).runner()).isEqualTo("b");
     assertThat(hung).hasValue(JobRunner.MAX_HUNG_THREADS);
@@ -406,7 +406,7 @@ class PostgresJobsTest extends JobControlContract {
   @Test
   void aFenceThatRefusesClaimsDelaysTheRunWithoutABusyLoop() throws Exception {
     Jobs jobs = replica("a");
-    jobs.schedule(DAILY, run -> {});
+    jobs.schedule(DAILY, _ -> {});
     execute("INSERT INTO incumbent_fence VALUES ('job/daily', 'another', 'job/daily', 1, '')");
 
     setClock(day(1));
@@ -419,10 +419,10 @@ class PostgresJobsTest extends JobControlContract {
 
   @Test
   void aReplicaWithoutCronLeavesTheStoredScheduleAlone() throws Exception {
-    replica("a").schedule(DAILY, run -> {});
+    replica("a").schedule(DAILY, _ -> {});
     Jobs tool = replica("tool", database(), it -> it.cronEnabled(false));
 
-    tool.schedule(DAILY, run -> {});
+    tool.schedule(DAILY, _ -> {});
 
     assertThat(tool.store().get("daily").schedule()).isEqualTo(DAILY.schedule());
   }
@@ -430,7 +430,7 @@ class PostgresJobsTest extends JobControlContract {
   @Test
   void aChangedScheduleAppliesFromItsDeployment() throws Exception {
     Jobs jobs = replica("a");
-    jobs.schedule(JobDefinition.of("daily", "@yearly", ZoneOffset.UTC), run -> {});
+    jobs.schedule(JobDefinition.of("daily", "@yearly", ZoneOffset.UTC), _ -> {});
     jobs.close();
     setClock(day(5));
 
@@ -457,9 +457,9 @@ class PostgresJobsTest extends JobControlContract {
   @Test
   void aRollingDeploymentRunsEachJobWhereItsCodeIsAndShowsARetiredOneAsOverdue() throws Exception {
     Jobs old = replica("old");
-    old.schedule(DAILY, run -> {});
+    old.schedule(DAILY, _ -> {});
     Jobs next = replica("new");
-    next.schedule(JobDefinition.of("renamed", "0 0 * * *", ZoneOffset.UTC), run -> {});
+    next.schedule(JobDefinition.of("renamed", "0 0 * * *", ZoneOffset.UTC), _ -> {});
 
     setClock(day(1));
     assertThat(awaitRun(next, "daily", day(1), RunState.SUCCEEDED).runner()).isEqualTo("old");
@@ -485,7 +485,7 @@ class PostgresJobsTest extends JobControlContract {
       for (int i = 0; i < 6; i++) {
         jobs.schedule(
             JobDefinition.of("job" + i, "@daily", ZoneOffset.UTC),
-            run -> {
+            _ -> {
               running.incrementAndGet();
               resumes.await();
             });
@@ -499,7 +499,7 @@ class PostgresJobsTest extends JobControlContract {
     resumes.countDown();
 
     for (int i = 0; i < 6; i++) {
-      awaitRun(replicas.get(0), "job" + i, day(1), RunState.SUCCEEDED);
+      awaitRun(replicas.getFirst(), "job" + i, day(1), RunState.SUCCEEDED);
     }
     assertThat(running).hasValue(6);
   }
@@ -511,7 +511,7 @@ class PostgresJobsTest extends JobControlContract {
     Runnable deploy =
         () -> {
           for (int i = 0; i < 200; i++) {
-            jobs.schedule(JobDefinition.of("job" + i, "@daily", ZoneOffset.UTC), run -> {});
+            jobs.schedule(JobDefinition.of("job" + i, "@daily", ZoneOffset.UTC), _ -> {});
           }
         };
     deploy.run();
@@ -554,15 +554,15 @@ class PostgresJobsTest extends JobControlContract {
     HikariDataSource limited = pool(url.replace("user=postgres", "user=" + schema));
     Jobs jobs = replica("a", FencedDataSource.of(limited), it -> it);
 
-    assertThatThrownBy(() -> jobs.schedule(DAILY, run -> {}))
+    assertThatThrownBy(() -> jobs.schedule(DAILY, _ -> {}))
         .hasMessageContainingAll("permission denied", "CREATE TABLE IF NOT EXISTS incumbent_job");
     execute(JobStore.ddl(SqlDialect.POSTGRESQL));
     execute("GRANT SELECT, INSERT, UPDATE ON incumbent_job TO " + schema);
-    assertThatThrownBy(() -> jobs.schedule(DAILY, run -> {}))
+    assertThatThrownBy(() -> jobs.schedule(DAILY, _ -> {}))
         .hasMessageContaining("cannot be written");
     execute("GRANT DELETE ON incumbent_job TO " + schema);
 
-    jobs.schedule(DAILY, run -> {});
+    jobs.schedule(DAILY, _ -> {});
     JobTester.run(jobs, "daily", day(1));
   }
 
@@ -572,7 +572,7 @@ class PostgresJobsTest extends JobControlContract {
     Jobs jobs = replica("a", FencedDataSource.builder(pool(url)).schema(own).build(), it -> it);
     jobs.scheduleTransactional(
         DAILY,
-        (run, tx) -> {
+        (_, tx) -> {
           try (var statement = tx.createStatement()) {
             statement.execute("SET LOCAL search_path = public");
           }
@@ -611,7 +611,7 @@ class PostgresJobsTest extends JobControlContract {
     closeLater(new JobMetrics(jobs)).bindTo(registry);
     jobs.schedule(
         DAILY.maxAttempts(1),
-        run -> {
+        _ -> {
           resumes.await();
           throw new IllegalStateException("boom");
         });

@@ -21,7 +21,7 @@ final class RejectedLoginTest {
     try (keepsDatabase;
         Incumbent incumbent = Incumbent.connect("mem:" + UUID.randomUUID());
         Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(rejected)).build()) {
-      assertThatThrownBy(() -> jobs.schedule(JobDefinition.onRequest("daily"), run -> {}))
+      assertThatThrownBy(() -> jobs.schedule(JobDefinition.onRequest("daily"), _ -> {}))
           .hasMessageContainingAll("Wrong user name or password", "Check the database's URL")
           .hasMessageNotContaining("R__incumbent_fence");
     }

@@ -27,7 +27,7 @@ class RequestsInOutageTest {
     try (TestCoordinator coordinator = TestCoordinator.start();
         Incumbent incumbent = Incumbent.connect(coordinator.uri(), config);
         Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(database)).build()) {
-      jobs.scheduleTransactional(JobDefinition.onRequest("job"), (run, tx) -> {});
+      jobs.scheduleTransactional(JobDefinition.onRequest("job"), (_, _) -> {});
       var service = incumbent.lead("service", it -> it.stopSignal().await());
       Runnable reconnect = coordinator.cutOff("service");
 

@@ -32,12 +32,12 @@ class ShortLeadLeaseTest {
   void aRunHasTheLeaseThatItsNextInstantCanWaitFor() {
     try (Incumbent incumbent = Incumbent.connect(database);
         Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(database)).build()) {
-      jobs.schedule(JobDefinition.onRequest("warm-up"), run -> recordLease(incumbent, "warm-up"));
+      jobs.schedule(JobDefinition.onRequest("warm-up"), _ -> recordLease(incumbent, "warm-up"));
       jobs.runNow("warm-up");
       Await.until(() -> leaseMillis.containsKey("warm-up"));
 
-      jobs.schedule(dueIn("urgent", 5, 55), run -> recordLease(incumbent, "urgent"));
-      jobs.schedule(dueIn("patient", 5, 33), run -> recordLease(incumbent, "patient"));
+      jobs.schedule(dueIn("urgent", 5, 55), _ -> recordLease(incumbent, "urgent"));
+      jobs.schedule(dueIn("patient", 5, 33), _ -> recordLease(incumbent, "patient"));
 
       Await.until(() -> leaseMillis.size() == 3);
       assertThat(leaseMillis).containsAllEntriesOf(Map.of("urgent", 5_000L, "patient", 20_000L));

@@ -97,7 +97,7 @@ class ShortLeadSimulationTest {
       try (Connection connection =
           new org.h2.Driver().connect(JobSimulation.URL, new Properties())) {
         JobSimulation world = new JobSimulation(seed, Optional.empty(), connection);
-        SimulatedReplica first = start(world, maxElectedAhead).get(0);
+        SimulatedReplica first = start(world, maxElectedAhead).getFirst();
         world.runUntil(DUE.minusMillis(1 + world.random.nextInt(50)));
         boolean wasElected = world.holder.isPresent();
         SimulatedReplica victim = world.holder.orElse(first);

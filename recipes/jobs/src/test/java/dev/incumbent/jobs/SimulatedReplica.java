@@ -49,7 +49,7 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
     SecondaryDelay delay = new SecondaryDelay(Duration.ofSeconds(30));
     plan =
         new JobPlan(
-            job, "replica " + slot, Optional.of(delay).filter(it -> slot < world.secondaries));
+            job, "replica " + slot, Optional.of(delay).filter(_ -> slot < world.secondaries));
     writeBack = new ScheduleWriteBack(job);
     Random random = new Random(world.random.nextLong());
     dispatcher =

@@ -77,7 +77,7 @@ class ZoneMismatchTest extends JobPlanFixture {
     runWithOtherData(hour(2));
 
     assertThat(poll(1)).singleElement().extracting(WorkProblem::kind).isEqualTo(Kind.ZONE_MISMATCH);
-    assertThat(poll(0).get(0).cause())
+    assertThat(poll(0).getFirst().cause())
         .contains(
             "2027-01-01T03:00+01:00", ZoneRulesProvider.getVersions("Europe/Berlin").lastKey());
     assertThat(runAt(hour(3))).containsExactly(hour(3));

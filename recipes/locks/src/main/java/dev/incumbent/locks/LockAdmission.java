@@ -79,7 +79,7 @@ final class LockAdmission {
       var read = attempt.config.find(attempt.campaign.election(), Freshness.STALE);
       var found =
           read.thenApply(it -> it.value().filter(e -> isBlocked(e, it.ageMillis().orElse(0))));
-      var _ = found.thenApply(Optional::isPresent).exceptionally(e -> false).thenAccept(done);
+      var _ = found.thenApply(Optional::isPresent).exceptionally(_ -> false).thenAccept(done);
     }
 
     private boolean isBlocked(Elections.Listed election, long ageMillis) {
@@ -87,7 +87,7 @@ final class LockAdmission {
       long millis = (System.nanoTime() - startNanos) / 1_000_000;
       var candidate = attempt.campaign.candidate();
       int place = view.queue().stream().map(it -> it.candidate()).toList().indexOf(candidate);
-      boolean wasLost = !view.history().isEmpty() && !view.history().get(0).reason().clean();
+      boolean wasLost = !view.history().isEmpty() && !view.history().getFirst().reason().clean();
       // What the client knew before this campaign says nothing about the store.
       return (place >= 0 || ageMillis <= millis)
           && (attempt.findRival(election).isPresent()
@@ -105,7 +105,7 @@ final class LockAdmission {
   private static void update(ClientGroup group, Consumer<LockAdmission> change) {
     IN_USE.compute(
         group,
-        (any, known) -> {
+        (_, known) -> {
           LockAdmission admission = known == null ? new LockAdmission(group) : known;
           change.accept(admission);
           admission.admit();

@@ -87,7 +87,7 @@ final class LockCall {
   }
 
   private boolean isNamed() {
-    return targets.get(0).keys().isEmpty();
+    return targets.getFirst().keys().isEmpty();
   }
 
   private <T extends @Nullable Object, E extends Exception> T reenter(
@@ -323,8 +323,8 @@ final class LockCall {
     if (isNamed()) {
       return "lock '" + config.name() + "'";
     }
-    String key = LockNames.findKey(targets.get(0).metadata()).orElse("");
-    boolean hasMore = targets.size() > 1 || targets.get(0).keys().size() > 1;
+    String key = LockNames.findKey(targets.getFirst().metadata()).orElse("");
+    boolean hasMore = targets.size() > 1 || targets.getFirst().keys().size() > 1;
     return "key '%s'%s of '%s'"
         .formatted(
             UNPRINTABLE.matcher(key).replaceAll("?"), hasMore ? " and others" : "", config.name());

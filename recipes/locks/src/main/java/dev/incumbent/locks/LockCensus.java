@@ -28,7 +28,7 @@ final class LockCensus {
 
   static synchronized void count(Coordinator client, String name) {
     int limit = LockNames.MAX_REPORTED_NAMES;
-    Set<String> names = CLIENTS.computeIfAbsent(client, any -> new HashSet<>());
+    Set<String> names = CLIENTS.computeIfAbsent(client, _ -> new HashSet<>());
     if (names.size() > limit || !names.add(name)) {
       return;
     }

@@ -109,7 +109,7 @@ final class LockQueue {
   private static LockQueue use(Id id) {
     return IN_USE.compute(
         id,
-        (any, known) -> {
+        (_, known) -> {
           LockQueue queue = known == null ? new LockQueue(id) : known;
           queue.users++;
           return queue;
@@ -117,7 +117,7 @@ final class LockQueue {
   }
 
   private void unuse() {
-    IN_USE.compute(id, (any, same) -> --users == 0 ? null : this);
+    IN_USE.compute(id, (_, _) -> --users == 0 ? null : this);
   }
 
   /** The number of a client's queues that are in memory. */

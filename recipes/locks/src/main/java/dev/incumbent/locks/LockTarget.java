@@ -12,6 +12,6 @@ import java.util.List;
  */
 record LockTarget(ElectionName election, List<String> keys) {
   Bytes metadata() {
-    return keys.isEmpty() ? Bytes.utf8(LockNames.MARK) : LockNames.metadata(keys.get(0));
+    return keys.isEmpty() ? Bytes.utf8(LockNames.MARK) : LockNames.metadata(keys.getFirst());
   }
 }

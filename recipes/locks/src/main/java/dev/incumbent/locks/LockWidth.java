@@ -39,7 +39,7 @@ final class LockWidth {
 
   LockWidth(Coordinator coordinator, boolean isWide) {
     this.isWide = isWide;
-    checks = CLIENTS.computeIfAbsent(coordinator, any -> new ConcurrentHashMap<>());
+    checks = CLIENTS.computeIfAbsent(coordinator, _ -> new ConcurrentHashMap<>());
   }
 
   /**

@@ -119,7 +119,7 @@ final class TimeoutDiagnosis {
     }
     try {
       return shared.get(READ_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       return new Read<>(Optional.empty(), 0, false, OptionalLong.of(Long.MAX_VALUE));
     }
   }

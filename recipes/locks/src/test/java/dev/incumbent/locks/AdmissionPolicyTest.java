@@ -45,9 +45,9 @@ class AdmissionPolicyTest {
   @Test
   void keepsTheLimitBetween4And64() {
     overload();
-    IntStream.range(0, 100).forEach(i -> grant(1, true));
+    IntStream.range(0, 100).forEach(_ -> grant(1, true));
     assertThat(campaigns).hasSize(64);
-    IntStream.range(0, 200).forEach(i -> grant(2_000, false));
+    IntStream.range(0, 200).forEach(_ -> grant(2_000, false));
     assertThat(campaigns).hasSize(4);
   }
 
@@ -55,7 +55,7 @@ class AdmissionPolicyTest {
   void oneLateGrantCancelsSixteenSlowOnes() {
     overload();
     grant(2_000, false);
-    IntStream.range(0, 16).forEach(i -> grant(WAIT_MILLIS / 4, true));
+    IntStream.range(0, 16).forEach(_ -> grant(WAIT_MILLIS / 4, true));
     assertThat(campaigns).hasSize(32);
     grant(WAIT_MILLIS / 4, true);
     assertThat(campaigns).hasSize(33);
@@ -64,16 +64,16 @@ class AdmissionPolicyTest {
   @Test
   void promptGrantsWithoutACallerDoNotLowerTheLimit() {
     overload();
-    IntStream.range(0, 10).forEach(i -> grant(50, false));
+    IntStream.range(0, 10).forEach(_ -> grant(50, false));
     assertThat(campaigns).hasSize(32);
-    IntStream.range(0, 10).forEach(i -> grant(51, false));
+    IntStream.range(0, 10).forEach(_ -> grant(51, false));
     assertThat(campaigns).hasSize(27);
   }
 
   @Test
   void grantsWithoutWaitersDoNotChangeTheLimit() {
     fillLimit();
-    IntStream.range(0, 10).forEach(i -> grant(1, true));
+    IntStream.range(0, 10).forEach(_ -> grant(1, true));
     overload();
     assertThat(campaigns).hasSize(32);
   }
@@ -107,7 +107,7 @@ class AdmissionPolicyTest {
 
   @Test
   void rotatesThroughTheCampaigns() {
-    IntStream.range(0, 3).forEach(i -> arrive(WAIT_MILLIS, false));
+    IntStream.range(0, 3).forEach(_ -> arrive(WAIT_MILLIS, false));
     List<AdmissionRequest> visited = new ArrayList<>();
     policy.rotate(2, visited::add);
     policy.rotate(2, visited::add);
@@ -122,11 +122,11 @@ class AdmissionPolicyTest {
   }
 
   private void fillLimit() {
-    IntStream.range(0, 32).forEach(i -> arrive(WAIT_MILLIS, false));
+    IntStream.range(0, 32).forEach(_ -> arrive(WAIT_MILLIS, false));
   }
 
   private List<AdmissionRequest> overload() {
-    return IntStream.range(0, 500).mapToObj(i -> arrive(WAIT_MILLIS, false)).toList();
+    return IntStream.range(0, 500).mapToObj(_ -> arrive(WAIT_MILLIS, false)).toList();
   }
 
   /** Grants the oldest campaign, as if it had taken that long. */
@@ -137,7 +137,7 @@ class AdmissionPolicyTest {
 
   /** Ends that many campaigns without a grant, and returns the callers that replace them. */
   private List<AdmissionRequest> admitNext(int count) {
-    IntStream.range(0, count).forEach(i -> policy.remove(campaigns.remove(0)));
+    IntStream.range(0, count).forEach(_ -> policy.remove(campaigns.remove(0)));
     List<AdmissionRequest> next = new ArrayList<>();
     policy.admit(next::add);
     return next;

@@ -56,7 +56,7 @@ final class ArrivalRun implements Fence, AutoCloseable {
   }
 
   void run(Trouble trouble, int callers) throws Exception {
-    orders.call("before", LONG, lock -> bodies.incrementAndGet());
+    orders.call("before", LONG, _ -> bodies.incrementAndGet());
     switch (trouble) {
       case STALL -> replica.store.cut();
       case SLOW_STORE -> replica.store.slow(Duration.ofMillis(400));
@@ -71,7 +71,7 @@ final class ArrivalRun implements Fence, AutoCloseable {
     replica.store.slow(Duration.ZERO);
     replica.serviceMillis = 0;
     claimMillis = 0;
-    orders.call("after", LONG, lock -> bodies.incrementAndGet());
+    orders.call("after", LONG, _ -> bodies.incrementAndGet());
     Await.until("no campaign is left", () -> countQueued() == 0);
     Await.until("no key is held", () -> replica.store.listHeld("", "", 1, true).isEmpty());
 

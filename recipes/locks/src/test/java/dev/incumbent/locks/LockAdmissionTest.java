@@ -106,7 +106,7 @@ class LockAdmissionTest extends LockFixture implements Fence {
                 .call(
                     1,
                     LONG,
-                    outer -> {
+                    _ -> {
                       inside.release();
                       return orders.call("nested", LONG, it -> it);
                     }));

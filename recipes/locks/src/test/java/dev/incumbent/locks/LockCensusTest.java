@@ -38,13 +38,13 @@ class LockCensusTest extends LockFixture {
     assertThat(warnings).hasSize(2);
     assertThat(replica.coordinator().problems())
         .containsExactly(new WorkProblem(WorkProblem.Kind.MISUSE, "locks", warnings.get(1)));
-    String result = Locks.builder(replica, "census:last").buildNamed().call(LONG, lock -> "ran");
+    String result = Locks.builder(replica, "census:last").buildNamed().call(LONG, _ -> "ran");
     assertThat(result).isEqualTo("ran");
   }
 
   private void createLocks(int count) {
     for (int order = 0; order < count; order++) {
-      var unused = Locks.builder(replica, "census:" + order).buildNamed();
+      var _ = Locks.builder(replica, "census:" + order).buildNamed();
     }
   }
 }

@@ -108,7 +108,7 @@ class LockEndTest extends LockFixture {
           return cause;
         };
 
-    Cause cause = lead().call(() -> customers.call(1, LONG, it -> orders.call(1, LONG, body)));
+    Cause cause = lead().call(() -> customers.call(1, LONG, _ -> orders.call(1, LONG, body)));
 
     assertThat(cause).isEqualTo(Cause.HANDOVER);
   }
@@ -123,7 +123,7 @@ class LockEndTest extends LockFixture {
           awaitAbandoned(lock);
           assertThat(lock.remaining()).isZero();
           endNow(lock);
-          return start(() -> locks.call(1, LONG.dividedBy(2), it -> "retried")).answer();
+          return start(() -> locks.call(1, LONG.dividedBy(2), _ -> "retried")).answer();
         };
 
     assertThatThrownBy(() -> CurrentLeadership.call(outer, () -> locks.call(1, LONG, body)))
@@ -140,7 +140,7 @@ class LockEndTest extends LockFixture {
           outer.giveUp("planted");
           return lock.stopSignal().await(Duration.ofMillis(5 * LockAttempt.POLL_MILLIS));
         };
-    Callable<Boolean> task = () -> customers.call(1, LONG, it -> orders.call(1, LONG, body));
+    Callable<Boolean> task = () -> customers.call(1, LONG, _ -> orders.call(1, LONG, body));
 
     assertThat(outer.call(() -> CurrentLeadership.wrapCallable(task)).call()).isFalse();
   }
@@ -159,7 +159,7 @@ class LockEndTest extends LockFixture {
   }
 
   private Leadership lead() {
-    coordinator.connect().lead("service", it -> outerWork.join());
+    coordinator.connect().lead("service", _ -> outerWork.join());
     return coordinator.awaitLeadership("service");
   }
 

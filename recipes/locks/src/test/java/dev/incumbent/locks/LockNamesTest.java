@@ -59,7 +59,7 @@ class LockNamesTest {
       Incumbent replica = coordinator.connect();
       Locks orders = Locks.builder(replica, "orders").build();
 
-      ElectionView held = orders.call("a] b", Duration.ZERO, lock -> view(replica, orders));
+      ElectionView held = orders.call("a] b", Duration.ZERO, _ -> view(replica, orders));
       replica.close();
       ElectionView idle = view(coordinator.connect(), orders);
 

@@ -75,7 +75,7 @@ class LockNestingTest extends LockFixture {
           return lock;
         };
     LockBody<Integer, Exception> outer =
-        lock -> {
+        _ -> {
           assertThatThrownBy(() -> orders.call(1, LONG, swallowing))
               .isInstanceOf(LockExpiredException.class);
           return write();
@@ -137,7 +137,7 @@ class LockNestingTest extends LockFixture {
               for (String key : List.of("1", "2")) {
                 Leadership again = fenced(replica, "orders").call(key, ZERO, it -> it);
                 assertThat(again.election()).isEqualTo(orders.electionOf(key));
-                assertThat(orders.<Integer, SQLException>call(key, ZERO, it -> write(connection)))
+                assertThat(orders.<Integer, SQLException>call(key, ZERO, _ -> write(connection)))
                     .isOne();
               }
               return lock;
@@ -164,14 +164,14 @@ class LockNestingTest extends LockFixture {
         orders.call(
             1,
             LONG,
-            lock -> {
+            _ -> {
               Call<Object> now =
                   start(
                       CurrentLeadership.wrapCallable(
                           () -> orders.call(1, SHORT, LockFixture::neverRuns)));
               assertThatThrownBy(now::answer).hasCauseInstanceOf(LockTimeoutException.class);
               return start(
-                  CurrentLeadership.wrapCallable(() -> orders.call(1, LONG, it -> write())));
+                  CurrentLeadership.wrapCallable(() -> orders.call(1, LONG, _ -> write())));
             });
 
     assertThat(later.answer()).isOne();
@@ -181,7 +181,7 @@ class LockNestingTest extends LockFixture {
   void k8_rejectsASecondKeyAlsoOfTheSameElection() {
     for (long key : List.of(2L, neighbourOf(orders, 1))) {
       assertThatThrownBy(
-              () -> orders.call(1, LONG, it -> orders.call(key, LONG, LockFixture::neverRuns)))
+              () -> orders.call(1, LONG, _ -> orders.call(key, LONG, LockFixture::neverRuns)))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("callAll");
     }
@@ -193,8 +193,8 @@ class LockNestingTest extends LockFixture {
     long neighbour = neighbourOf(orders, 1);
     List<Call<Integer>> calls = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
-      calls.add(start(() -> orders.callAll(List.of(1, 2, neighbour), LONG, it -> write())));
-      calls.add(start(() -> other.callAll(List.of(2, 1, 2), LONG, it -> write())));
+      calls.add(start(() -> orders.callAll(List.of(1, 2, neighbour), LONG, _ -> write())));
+      calls.add(start(() -> other.callAll(List.of(2, 1, 2), LONG, _ -> write())));
     }
 
     for (Call<Integer> call : calls) {
@@ -210,7 +210,7 @@ class LockNestingTest extends LockFixture {
       assertThatThrownBy(() -> orders.callAll(List.of(1, 2), ZERO, LockFixture::neverRuns))
           .isInstanceOf(LockTimeoutException.class);
       holder.finish();
-      assertThat(other.<Integer, SQLException>callAll(List.of(1, 2), LONG, it -> write())).isOne();
+      assertThat(other.<Integer, SQLException>callAll(List.of(1, 2), LONG, _ -> write())).isOne();
       Await.until(() -> view(orders.electionOf(1)).holder().isEmpty());
     }
   }
@@ -229,7 +229,7 @@ class LockNestingTest extends LockFixture {
               orders.call(
                   1,
                   LONG,
-                  lock -> {
+                  _ -> {
                     write();
                     pause(name);
                     return write();
@@ -250,7 +250,7 @@ class LockNestingTest extends LockFixture {
     LeadOptions options = LeadOptions.defaults().fencedBy(database.fence());
     coordinator.connect().lead("service", options, it -> it.stopSignal().await());
     LockBody<Integer, SQLException> body =
-        lock -> {
+        _ -> {
           write();
           pause("service");
           return write();
@@ -260,27 +260,27 @@ class LockNestingTest extends LockFixture {
             .awaitLeadership("service")
             .call(() -> CurrentLeadership.wrapCallable(() -> orders.call(1, ZERO, body)));
 
-    assertStale(() -> orders.call(1, LONG, it -> task.call()));
+    assertStale(() -> orders.call(1, LONG, _ -> task.call()));
   }
 
   @Test
   void k8_checksAnOuterLock() {
     Locks customers = fenced(coordinator.connect(), "customers");
     LockBody<Integer, SQLException> inner =
-        lock -> {
+        _ -> {
           write();
           pause(customers.electionOf(7).value());
           return write();
         };
 
-    assertStale(() -> customers.call(7, LONG, it -> orders.call(1, LONG, inner)));
+    assertStale(() -> customers.call(7, LONG, _ -> orders.call(1, LONG, inner)));
   }
 
   @Test
   void k8_rejectsALockInsideATransaction() {
     Locks checked = Locks.builder(replica, "checked").transactionCheck(() -> true).build();
 
-    assertThatThrownBy(() -> inTransaction(it -> orders.call(1, LONG, LockFixture::neverRuns)))
+    assertThatThrownBy(() -> inTransaction(_ -> orders.call(1, LONG, LockFixture::neverRuns)))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("inside a transaction");
     assertThatThrownBy(() -> checked.call(1, LONG, LockFixture::neverRuns))
@@ -309,12 +309,12 @@ class LockNestingTest extends LockFixture {
     try (Jobs jobs = Jobs.builder(replica, database).build()) {
       jobs.scheduleTransactional(
           JobDefinition.of("a", "* * * * * *", ZoneOffset.UTC),
-          (run, connection) ->
+          (_, _) ->
               transactional.complete(
                   Assertions.catchThrowable(() -> unfenced.call(LONG, it -> it))));
       jobs.schedule(
           JobDefinition.of("b", "* * * * * *", ZoneOffset.UTC),
-          run -> plain.complete(orders.call(1, LONG, it -> inTransaction(LockNestingTest::write))));
+          _ -> plain.complete(orders.call(1, LONG, _ -> inTransaction(LockNestingTest::write))));
 
       assertThat(Await.answer(transactional)).isInstanceOf(RejectedException.class);
       assertThat(Await.answer(plain)).isOne();
@@ -326,7 +326,7 @@ class LockNestingTest extends LockFixture {
     Shards shards = Shards.of(replica, "tenants").count(1).fencedBy(database.fence()).start();
     Await.until(() -> !shards.owned().isEmpty());
     LockBody<Integer, Exception> body =
-        lock ->
+        _ ->
             inTransaction(connection -> {
               write(connection);
               int written = shards.call(Shard.current().number(), () -> write(connection));

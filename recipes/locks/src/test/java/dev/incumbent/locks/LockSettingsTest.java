@@ -138,7 +138,7 @@ class LockSettingsTest extends LockFixture {
 
   private static boolean isAdmitted(Locks locks) throws InterruptedException {
     try {
-      return locks.call(1, LONG, it -> true);
+      return locks.call(1, LONG, _ -> true);
     } catch (RejectedException e) {
       assertThat(e).hasMessageContaining("width");
       return false;
@@ -149,7 +149,7 @@ class LockSettingsTest extends LockFixture {
   void k3_reportsANameThatHasBothWidths() throws Exception {
     for (boolean wide : List.of(false, true)) {
       String election = group(one, "orders", wide).electionOf(1).value();
-      Await.answer(one.incumbent.lead(election, it -> {}).finished());
+      Await.answer(one.incumbent.lead(election, _ -> {}).finished());
     }
 
     for (boolean wide : List.of(false, true)) {
@@ -182,7 +182,7 @@ class LockSettingsTest extends LockFixture {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {LeaseStore.class},
-            (proxy, method, arguments) ->
+            (_, method, arguments) ->
                 method.getName().equals("listsHeld")
                     ? Boolean.FALSE
                     : method.invoke(memory, arguments));

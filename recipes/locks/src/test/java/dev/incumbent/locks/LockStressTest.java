@@ -106,7 +106,7 @@ class LockStressTest {
 
   private static void timeOut(List<Locks> groups, int minWaitMillis, int callers) {
     Random random = new Random(FIRST_SEED);
-    long neighbour = LockFixture.neighbourOf(groups.get(0), 1);
+    long neighbour = LockFixture.neighbourOf(groups.getFirst(), 1);
     for (int i = 0; i < callers; i++) {
       Locks locks = groups.get(random.nextInt(groups.size()));
       long key = random.nextBoolean() ? 1 : neighbour;

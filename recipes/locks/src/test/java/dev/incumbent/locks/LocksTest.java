@@ -54,7 +54,7 @@ class LocksTest extends LockFixture {
             orders.call(
                 1,
                 LONG,
-                lock -> {
+                _ -> {
                   throw planted;
                 }))
         .isSameAs(planted)
@@ -135,9 +135,9 @@ class LocksTest extends LockFixture {
     Holder holder = hold(orders, 1);
     List<Call<Boolean>> calls = new ArrayList<>();
     for (String name : List.of("a", "b", "c", "d")) {
-      calls.add(start(() -> orders.call(1, LONG, lock -> served.add(name))).awaitBlocked());
+      calls.add(start(() -> orders.call(1, LONG, _ -> served.add(name))).awaitBlocked());
     }
-    calls.add(start(() -> other.call(1, LONG, lock -> served.add("other"))));
+    calls.add(start(() -> other.call(1, LONG, _ -> served.add("other"))));
     Await.until(() -> view(orders.electionOf(1)).queue().size() == 1);
 
     holder.finish();
@@ -314,7 +314,7 @@ class LocksTest extends LockFixture {
     Locks limited = Locks.builder(replica, "orders").maxHold(Duration.ofSeconds(1)).build();
     Holder last = hold(other, 1); // Key 2 is in election 13, and key 1 in election 183.
     Call<Leadership> both =
-        start(() -> limited.callAll(List.of(1, 2), LONG, it -> limited.call(2, ZERO, own -> own)));
+        start(() -> limited.callAll(List.of(1, 2), LONG, _ -> limited.call(2, ZERO, own -> own)));
     Leadership first = coordinator.awaitLeadership(limited.electionOf(2).value());
     Await.answer(first.stopSignal().asStage());
 
@@ -328,7 +328,7 @@ class LocksTest extends LockFixture {
     Locks limited = Locks.builder(replica, "orders").maxHold(Duration.ofSeconds(1)).build();
     Holder last = hold(other, 1);
     Call<Leadership> both =
-        start(() -> limited.callAll(List.of(1, 2), LONG, it -> limited.call(2, ZERO, own -> own)));
+        start(() -> limited.callAll(List.of(1, 2), LONG, _ -> limited.call(2, ZERO, own -> own)));
     Leadership first = coordinator.awaitLeadership(limited.electionOf(2).value());
     Await.answer(first.stopSignal().asStage());
     first.giveUp("planted");
@@ -369,7 +369,7 @@ class LocksTest extends LockFixture {
 
   @Test
   void k9_aBodyCanCloseItsOwnClient() throws Exception {
-    assertThat(orders.<Boolean, RuntimeException>call(1, LONG, lock -> close(replica))).isTrue();
+    assertThat(orders.<Boolean, RuntimeException>call(1, LONG, _ -> close(replica))).isTrue();
   }
 
   @Test
@@ -436,19 +436,19 @@ class LocksTest extends LockFixture {
 
     assertThatThrownBy(() -> locks.call(2, SHORT, LockFixture::neverRuns))
         .isInstanceOf(LockTimeoutException.class);
-    locks.call(1, LONG, outer -> locks.call(1, ZERO, inner -> inner));
+    locks.call(1, LONG, _ -> locks.call(1, ZERO, inner -> inner));
 
     assertThat(events).containsExactly("timed out true", "acquired orders", "released false");
     Await.until(() -> !view(locks.electionOf(1)).history().isEmpty());
-    var end = view(locks.electionOf(1)).history().get(0);
+    var end = view(locks.electionOf(1)).history().getFirst();
     assertThat(end.detail()).matches("\\[job lock=1 wait=\\d+ timeouts=1]");
     assertThat(end.candidate().value()).isEqualTo("a#lock");
   }
 
   private static boolean acquires(Locks locks, Duration wait) {
     try {
-      return locks.call(1, wait, lock -> true);
-    } catch (LockTimeoutException | InterruptedException e) {
+      return locks.call(1, wait, _ -> true);
+    } catch (LockTimeoutException | InterruptedException _) {
       return false;
     }
   }

@@ -116,8 +116,8 @@ class ParallelStreamsTest extends LockFixture {
   void lostWorkThatHangsElsewhereRejectsNothing() throws Exception {
     CompletableFuture<Boolean> hangs = new CompletableFuture<>();
     Callable<Boolean> work =
-        () -> Stream.of(1, 2).parallel().allMatch(it -> true) && hangs.complete(true) && end.join();
-    var unused = pool.submit(() -> asLeader(work));
+        () -> Stream.of(1, 2).parallel().allMatch(_ -> true) && hangs.complete(true) && end.join();
+    var _ = pool.submit(() -> asLeader(work));
     Await.answer(hangs);
     leadership.giveUp("planted");
 
@@ -128,7 +128,7 @@ class ParallelStreamsTest extends LockFixture {
   void lostWorkInsideAnElementRejectsNothing() throws Exception {
     CompletableFuture<Boolean> hangs = new CompletableFuture<>();
     Pair stream = new Pair(() -> true, () -> asLeader(() -> hangs.complete(true) && end.join()));
-    var unused = pool.submit(stream::run);
+    var _ = pool.submit(stream::run);
     stream.other.complete(true);
     Await.answer(hangs);
     leadership.giveUp("planted");
@@ -147,7 +147,7 @@ class ParallelStreamsTest extends LockFixture {
           return true;
         };
     Callable<Object> unfenced = () -> FencedDataSource.withoutFence(stream::run);
-    var unused = pool.submit(() -> asLeader(isDetached ? detached : unfenced));
+    var _ = pool.submit(() -> asLeader(isDetached ? detached : unfenced));
     stream.awaitStart();
     leadership.giveUp("planted");
 
@@ -162,7 +162,7 @@ class ParallelStreamsTest extends LockFixture {
     leaders.awaitStart();
     CompletableFuture<Boolean> written = new CompletableFuture<>();
     Pair requests = new Pair(() -> true, () -> inTransaction(written));
-    var unused = pool.submit(requests::run);
+    var _ = pool.submit(requests::run);
     requests.awaitStart();
     requests.other.complete(true);
     Await.answer(written);
@@ -217,7 +217,7 @@ class ParallelStreamsTest extends LockFixture {
     AtomicInteger writes = new AtomicInteger();
     Callable<Boolean> stream =
         () ->
-            IntStream.range(0, 8).parallel().allMatch(i -> write() && writes.incrementAndGet() > 0);
+            IntStream.range(0, 8).parallel().allMatch(_ -> write() && writes.incrementAndGet() > 0);
     var requests =
         pool.submit(() -> {
           while (!isDone.get()) {
@@ -227,7 +227,7 @@ class ParallelStreamsTest extends LockFixture {
         });
     LeadOptions options = LeadOptions.defaults().fencedBy(database.fence());
     for (int i = 0; i < 30; i++) {
-      pool.submit(() -> orders.call(1, LONG, lock -> stream.call())).get();
+      pool.submit(() -> orders.call(1, LONG, _ -> stream.call())).get();
       CompletableFuture<Boolean> led = new CompletableFuture<>();
       Candidacy once =
           replica.lead(
@@ -258,7 +258,7 @@ class ParallelStreamsTest extends LockFixture {
     Stream<Boolean> elements() {
       Thread caller = Thread.currentThread();
       return List.of(1, 2).parallelStream()
-          .map(it -> {
+          .map(_ -> {
             started.incrementAndGet();
             awaitStart();
             if (caller.equals(Thread.currentThread())) {
@@ -285,14 +285,14 @@ class ParallelStreamsTest extends LockFixture {
   }
 
   private static Object forEach(Stream<Boolean> elements) {
-    elements.forEach(it -> {});
+    elements.forEach(_ -> {});
     return true;
   }
 
   private Throwable unrelatedWrite() throws Exception {
     Pair request = new Pair(() -> true, this::write);
     request.own.complete(true);
-    var unused = pool.submit(request::run);
+    var _ = pool.submit(request::run);
     return request.finishOther();
   }
 

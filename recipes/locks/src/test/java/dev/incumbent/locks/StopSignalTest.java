@@ -35,7 +35,7 @@ class StopSignalTest extends LockFixture {
   private final CompletableFuture<Cause> stopped = new CompletableFuture<>();
 
   private StopSignal listen(Leadership leadership) {
-    var unused = leadership.stopSignal().asStage().thenAccept(stopped::complete);
+    var _ = leadership.stopSignal().asStage().thenAccept(stopped::complete);
     return leadership.stopSignal();
   }
 
@@ -134,7 +134,7 @@ class StopSignalTest extends LockFixture {
         new LeaderTask() {
           @Override
           public void lead(Leadership leadership) {
-            var unused = listen(leadership).asStage().thenRun(Thread.currentThread()::interrupt);
+            var _ = listen(leadership).asStage().thenRun(Thread.currentThread()::interrupt);
           }
 
           @Override
@@ -156,8 +156,8 @@ class StopSignalTest extends LockFixture {
     replica.lead(
         "mail",
         leadership -> {
-          var unused = leadership.stopSignal().asStage().thenRun(succeeded::join);
-          coordinator.connect().lead("mail", next -> succeeded.complete(true));
+          var _ = leadership.stopSignal().asStage().thenRun(succeeded::join);
+          coordinator.connect().lead("mail", _ -> succeeded.complete(true));
         });
 
     assertThat(Await.answer(succeeded)).isTrue();

@@ -72,7 +72,7 @@ final class StressRun implements AutoCloseable {
     while (replicas.size() < REPLICAS) {
       replicas.add(connect());
     }
-    keys = List.of(1L, 2L, 3L, LockFixture.neighbourOf(orders(replicas.get(0)), 1));
+    keys = List.of(1L, 2L, 3L, LockFixture.neighbourOf(orders(replicas.getFirst()), 1));
   }
 
   private StressReplica connect() {
@@ -153,7 +153,7 @@ final class StressRun implements AutoCloseable {
 
   /** The hold may have ended in the meantime. */
   private void revoke(ElectionName election, FencingToken token) {
-    operator.elections().revoke(election, token).exceptionally(ended -> null).join();
+    operator.elections().revoke(election, token).exceptionally(_ -> null).join();
   }
 
   private Object callUntilTheFaultsEnd(Random own) throws Exception {
@@ -187,7 +187,7 @@ final class StressRun implements AutoCloseable {
       assertThat(validAtEnd).as("K-7: the lease outlasted the body").hasValue(true);
     } catch (LockExpiredException e) {
       assertThat(e.result()).isEqualTo("result");
-    } catch (LockTimeoutException | InterruptedException e) {
+    } catch (LockTimeoutException | InterruptedException _) {
       assertThat(validAtEnd.get()).as("K-5: the body did not run").isNull();
     }
   }
@@ -203,15 +203,15 @@ final class StressRun implements AutoCloseable {
     assertThatThrownBy(() -> orders.call(0, ZERO, LockFixture::neverRuns), "K-8")
         .isInstanceOf(RejectedException.class);
     try {
-      Leadership again = orders.call(held.get(0), ZERO, it -> it);
+      Leadership again = orders.call(held.getFirst(), ZERO, it -> it);
       assertThat(locks).as("K-4").contains(again);
       if (own.nextInt(4) == 0) {
         ElectionName named = backup(replica).call(ofMillis(own.nextInt(50)), this::enter);
         assertThat(named.value()).as("K-2").isEqualTo("backup");
       }
-    } catch (LeadershipLostException e) {
+    } catch (LeadershipLostException _) {
       assertThat(locks).as("K-8").anyMatch(it -> it.remaining().isZero());
-    } catch (LockTimeoutException | LockExpiredException | InterruptedException e) {
+    } catch (LockTimeoutException | LockExpiredException | InterruptedException _) {
       // The faults also hit the inner lock.
     }
   }

@@ -190,12 +190,12 @@ class TasksTest extends LockFixture {
   void s3_aTaskOutlivesALockThatEndsWithinItsLeaseEvenByAnException() throws Exception {
     CompletableFuture<Runnable> task = new CompletableFuture<>();
     LockBody<Object, RuntimeException> body =
-        lock -> {
+        _ -> {
           task.complete(Lineage.carry(this::write));
           throw new IllegalStateException("planted");
         };
     assertThatThrownBy(() -> orders.call(1, LONG, body)).hasMessage("planted");
-    orders.call(1, Duration.ofSeconds(4), lock -> "The next holder did not wait for the task.");
+    orders.call(1, Duration.ofSeconds(4), _ -> "The next holder did not wait for the task.");
 
     task.join().run();
 
@@ -248,7 +248,7 @@ class TasksTest extends LockFixture {
 
   private void writeUnderLock() {
     try {
-      orders.call(1, LONG, lock -> write());
+      orders.call(1, LONG, _ -> write());
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }

@@ -85,7 +85,7 @@ class UnawaitedWritesTest {
         orders.call(
             1,
             Duration.ofMinutes(1),
-            lock -> {
+            _ -> {
               receipts.add(
                   CompletableFuture.runAsync(
                       () -> write(database, call % 2 == 0),

@@ -100,7 +100,7 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
     List<String> names = namesWith(kind);
     // Micrometer warns if a gauge is registered twice.
     for (String name : names.stream().filter(known::add).toList()) {
-      Gauge.builder(WORK_PROBLEM, incumbent, it -> namesWith(kind).contains(name) ? 1 : 0)
+      Gauge.builder(WORK_PROBLEM, incumbent, _ -> namesWith(kind).contains(name) ? 1 : 0)
           .description("1 while this work has this problem")
           .tags("problem", kind.label(), "name", name)
           .register(registry);
@@ -123,7 +123,7 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
         .register(registry);
     for (WorkProblem.Kind kind : WorkProblem.Kind.values()) {
       Set<String> known = ConcurrentHashMap.newKeySet();
-      Gauge.builder(PROBLEMS, incumbent, it -> countProblems(registry, kind, known))
+      Gauge.builder(PROBLEMS, incumbent, _ -> countProblems(registry, kind, known))
           .description("Problems of this process's services, jobs and shards")
           .tag("problem", kind.label())
           .register(registry);

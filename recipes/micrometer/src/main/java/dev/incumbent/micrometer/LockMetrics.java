@@ -61,7 +61,7 @@ public final class LockMetrics implements LockListener, MeterBinder {
     // The innermost one, because a group and a named lock can share a name.
     held(name).stream()
         .filter(it -> it.thread().equals(Thread.currentThread()))
-        .reduce((outer, inner) -> inner)
+        .reduce((_, inner) -> inner)
         .ifPresent(held(name)::remove);
     record(name, it -> it.holds().record(held));
     record(name, it -> it.expired().increment(expired ? 1 : 0));
@@ -79,7 +79,7 @@ public final class LockMetrics implements LockListener, MeterBinder {
 
   private Queue<Body> held(String name) {
     return isMetered(name)
-        ? holds.computeIfAbsent(name, any -> new ConcurrentLinkedQueue<>())
+        ? holds.computeIfAbsent(name, _ -> new ConcurrentLinkedQueue<>())
         : new ConcurrentLinkedQueue<>();
   }
 
@@ -89,7 +89,7 @@ public final class LockMetrics implements LockListener, MeterBinder {
     }
     for (MeterRegistry registry : registries) {
       event.accept(
-          recorders.computeIfAbsent(List.of(registry, name), any -> register(registry, name)));
+          recorders.computeIfAbsent(List.of(registry, name), _ -> register(registry, name)));
     }
   }
 

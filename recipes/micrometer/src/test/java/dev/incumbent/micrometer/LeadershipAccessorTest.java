@@ -47,7 +47,7 @@ class LeadershipAccessorTest {
   private Optional<Leadership> afterTwoThreadChanges() {
     return Mono.delay(Duration.ofMillis(1))
         .publishOn(pool)
-        .map(tick -> CurrentLeadership.find())
+        .map(_ -> CurrentLeadership.find())
         .block();
   }
 
@@ -60,7 +60,7 @@ class LeadershipAccessorTest {
   void aPipelineRemembersItsWorkWithoutRegistration() throws Exception {
     Leadership leadership = lead("relay");
     Mono<List<Leadership>> remembered =
-        Mono.delay(Duration.ofMillis(1)).publishOn(pool).map(it -> Lineage.current().leaderships());
+        Mono.delay(Duration.ofMillis(1)).publishOn(pool).map(_ -> Lineage.current().leaderships());
 
     assertThat(leadership.<List<Leadership>>call(remembered::block)).containsExactly(leadership);
     assertThat(remembered.block()).isEmpty();
@@ -71,12 +71,12 @@ class LeadershipAccessorTest {
   void aTaskKeepsItsLineageButAnotherPipelineDoesNotInheritIt() throws Exception {
     Lineage lineage = lead("relay").call(Lineage::capture);
     Mono<Boolean> remembers =
-        Mono.just(1).hide().map(it -> !Lineage.current().isEmpty()).contextWrite(it -> it);
+        Mono.just(1).hide().map(_ -> !Lineage.current().isEmpty()).contextWrite(it -> it);
     Lineage.Scope task = lineage.enter();
     try (task) {
       List<Boolean> seen = new ArrayList<>();
       remembers.subscribe(seen::add);
-      Mono.just(1).hide().map(it -> remembers.subscribe(seen::add)).contextCapture().block();
+      Mono.just(1).hide().map(_ -> remembers.subscribe(seen::add)).contextCapture().block();
       assertThat(seen).containsExactly(true, false);
     }
   }

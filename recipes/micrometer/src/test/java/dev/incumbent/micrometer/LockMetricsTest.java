@@ -39,15 +39,14 @@ class LockMetricsTest {
       Locks orders = Locks.builder(incumbent, "orders").listener(metrics).build();
 
       for (int key = 0; key < 500; key++) {
-        double inside = orders.call(key, WAIT, lock -> held());
+        double inside = orders.call(key, WAIT, _ -> held());
         assertThat(inside).isOne();
       }
-      FutureTask<Double> other =
-          new FutureTask<>(() -> orders.call(1, Duration.ZERO, lock -> held()));
+      FutureTask<Double> other = new FutureTask<>(() -> orders.call(1, Duration.ZERO, _ -> held()));
       orders.call(
           1,
           WAIT,
-          lock -> {
+          _ -> {
             new Thread(other).start();
             return assertThatThrownBy(other::get).hasCauseInstanceOf(LockTimeoutException.class);
           });
@@ -94,7 +93,7 @@ class LockMetricsTest {
           IntStream.range(0, 256)
               .mapToObj(n -> new WorkProblem(WorkProblem.Kind.SLOW, "orders/lock/" + n, "waits"))
               .toList();
-      var unused = CoordinatorWiring.of(incumbent.coordinator()).reportProblems(() -> problems);
+      var _ = CoordinatorWiring.of(incumbent.coordinator()).reportProblems(() -> problems);
 
       assertThat(registry.get(IncumbentMetrics.PROBLEMS).tag("problem", "slow").gauge().value())
           .isOne();

@@ -111,7 +111,7 @@ final class LiveShardHost implements ShardHost {
             .map(it -> elections.find(new ElectionName(it), Freshness.LINEARIZABLE))
             .toList();
     return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
-        .thenApply(done -> reads.stream().flatMap(it -> it.join().value().stream()).toList());
+        .thenApply(_ -> reads.stream().flatMap(it -> it.join().value().stream()).toList());
   }
 
   @Override

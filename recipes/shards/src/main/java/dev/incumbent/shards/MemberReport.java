@@ -94,7 +94,7 @@ record MemberReport(
       var delay = Duration.ofMillis(fields.group(4) == null ? 0 : Long.parseLong(fields.group(4)));
       return Optional.of(
           new MemberReport(member, count, state, shards, opening, delay, fields.group(5)));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

@@ -23,7 +23,7 @@ final class RebalanceDelay {
     seenNanos.keySet().retainAll(members.stream().map(MemberReport::member).toList());
     long[] ages =
         members.stream()
-            .mapToLong(it -> nowNanos - seenNanos.computeIfAbsent(it.member(), name -> nowNanos))
+            .mapToLong(it -> nowNanos - seenNanos.computeIfAbsent(it.member(), _ -> nowNanos))
             .toArray();
     for (int at = 0; at < ages.length; at++) {
       int giver = at;

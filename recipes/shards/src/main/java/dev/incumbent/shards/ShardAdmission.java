@@ -187,7 +187,7 @@ final class ShardAdmission {
                     ? " This member owns nothing until all members with that count have left."
                     : " This member cannot route keys to their owners. Use the same count."));
     boolean isExpected = other.filter(config::expects).isPresent();
-    conflict = text.filter(it -> !isExpected);
+    conflict = text.filter(_ -> !isExpected);
     if (other.isPresent() && other.get().count() != loggedCount) {
       host.log(isExpected ? Level.INFO : joins ? Level.ERROR : Level.WARNING, text.orElseThrow());
     }

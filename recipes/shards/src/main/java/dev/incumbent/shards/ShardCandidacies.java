@@ -285,10 +285,10 @@ final class ShardCandidacies {
       host.after(stop, () -> {});
       return config
           .onOpen()
-          .<CompletionStage<?>>map(it -> shard.begin(it).thenCompose(done -> serve(tenure)))
+          .<CompletionStage<?>>map(it -> shard.begin(it).thenCompose(_ -> serve(tenure)))
           .orElseGet(() -> shard.begin(work))
-          .thenCompose(done -> stop)
-          .whenComplete((done, failure) -> {
+          .thenCompose(_ -> stop)
+          .whenComplete((_, failure) -> {
             started.remove(number, tenure);
             if (failure != null && shard.isServing()) {
               countFailure();
@@ -337,7 +337,7 @@ final class ShardCandidacies {
     void handOver(MemberReport successor) {
       moving = true;
       movingSinceNanos = host.nanos();
-      successor.opening().ifPresent(it -> given.put(number, movingSinceNanos));
+      successor.opening().ifPresent(_ -> given.put(number, movingSinceNanos));
       host.after(
           candidacy.handOver(new CandidateName(successor.member())),
           () -> {

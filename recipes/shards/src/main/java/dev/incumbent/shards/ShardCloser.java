@@ -63,7 +63,7 @@ final class ShardCloser {
     CLOSING.set(shard.leadership().grant());
     CompletionStage<?> closed = shard.begin(config.onClose().orElseThrow());
     CLOSING.remove();
-    return closed.whenComplete((done, failure) -> {
+    return closed.whenComplete((_, failure) -> {
       String hook = "onClose of shard %s of '%s'".formatted(shard.number(), config.group());
       if (failure != null && shard.leadership().remaining().isZero()) {
         host.log(Level.INFO, hook + " failed after its lease was lost.", failure);

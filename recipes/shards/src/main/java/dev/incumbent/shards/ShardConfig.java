@@ -58,7 +58,7 @@ record ShardConfig(
     BitSet shards = (BitSet) serving.clone();
     shards.or(opening);
     return new MemberReport(
-        member, count, state, shards, onOpen.map(it -> opening), rebalanceDelay, address);
+        member, count, state, shards, onOpen.map(_ -> opening), rebalanceDelay, address);
   }
 
   String shardPrefix() {

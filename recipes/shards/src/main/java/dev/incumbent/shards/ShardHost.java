@@ -46,7 +46,7 @@ interface ShardHost {
 
   /** Runs the task when the stage has completed, normally or not. */
   default void after(CompletionStage<?> stage, Runnable task) {
-    var _ = stage.whenComplete((result, failure) -> run(task));
+    var _ = stage.whenComplete((_, _) -> run(task));
   }
 
   /** Later tasks are dropped. Candidacies that are closing still do. */

@@ -138,7 +138,7 @@ final class ShardMember {
         owner = findOwner(shard, isWanted);
       }
       return owner;
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       return findOwner(shard, isWanted);
     }
   }
@@ -146,7 +146,7 @@ final class ShardMember {
   Optional<ShardOwner> findOwner(int shard, Predicate<ShardOwner> isWanted) {
     return candidacies
         .find(shard)
-        .map(it -> new ShardOwner(config.member(), config.address()))
+        .map(_ -> new ShardOwner(config.member(), config.address()))
         .filter(isWanted)
         .or(() -> otherOwners(shard).filter(isWanted).findFirst());
   }
@@ -197,7 +197,7 @@ final class ShardMember {
       }
       var _ = drained.thenRun(() -> done.complete(null));
     });
-    return done.applyToEither(stopped, it -> null);
+    return done.applyToEither(stopped, _ -> null);
   }
 
   CompletableFuture<Void> close() {
@@ -247,7 +247,7 @@ final class ShardMember {
         () -> {
           host.later(ShardPace.PAUSE_NANOS, this::readNext);
           if (answer.isCompletedExceptionally()) {
-            var _ = answer.whenComplete((none, failure) -> readFailed(failure.getCause()));
+            var _ = answer.whenComplete((_, failure) -> readFailed(failure.getCause()));
           } else {
             unreadable = "";
             accept(answer.join());
@@ -311,7 +311,7 @@ final class ShardMember {
     }
     long nowNanos = host.nanos();
     Optional<ShardRoster> current =
-        Optional.ofNullable(roster).filter(it -> nowNanos - rosterNanos < ttlNanos);
+        Optional.ofNullable(roster).filter(_ -> nowNanos - rosterNanos < ttlNanos);
     // In this order, a shard that opens in between is not missed.
     BitSet opening = candidacies.opening();
     BitSet serving = candidacies.serving();
@@ -339,7 +339,7 @@ final class ShardMember {
       } else {
         current.ifPresent(it -> follow(it, serving, opening, nowNanos));
       }
-    } catch (UnavailableException closedIncumbent) {
+    } catch (UnavailableException _) {
       stop();
       return;
     }

@@ -122,7 +122,7 @@ record ShardRoster(
 
   /** The number after the highest slot. */
   int used() {
-    return slots.isEmpty() ? 0 : slots.get(slots.size() - 1).number() + 1;
+    return slots.isEmpty() ? 0 : slots.getLast().number() + 1;
   }
 
   private static List<Slot> slots(String prefix, List<Listed> elections) {
@@ -140,7 +140,7 @@ record ShardRoster(
           List<Listed> all = requireReadable(prefix, page);
           all.stream().filter(it -> suffix(prefix, it).matches("[0-9]+")).forEach(found::add);
           return page.more() && !all.isEmpty()
-              ? listShards(prefix, host, all.get(all.size() - 1).view().election().value(), found)
+              ? listShards(prefix, host, all.getLast().view().election().value(), found)
               : CompletableFuture.completedFuture(found);
         });
   }

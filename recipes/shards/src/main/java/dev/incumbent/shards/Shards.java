@@ -164,7 +164,7 @@ public final class Shards implements AutoCloseable {
       requireNoTransaction(shard);
       if (onDemand.getAsBoolean()) {
         // Had this member joined earlier, it might own the shard by now.
-        var _ = member.awaitOwner(shard, it -> true, FIRST_OWNER_WAIT);
+        var _ = member.awaitOwner(shard, _ -> true, FIRST_OWNER_WAIT);
       }
     }
     Leadership leadership =
@@ -217,7 +217,7 @@ public final class Shards implements AutoCloseable {
    */
   public Optional<ShardOwner> ownerOf(int shard) {
     requireShard(shard);
-    return member.findOwner(shard, it -> true);
+    return member.findOwner(shard, _ -> true);
   }
 
   /**
@@ -231,7 +231,7 @@ public final class Shards implements AutoCloseable {
   public Optional<ShardOwner> awaitOwner(int shard, Duration timeout) throws InterruptedException {
     requireShard(shard);
     var _ = onDemand.getAsBoolean();
-    return member.awaitOwner(shard, it -> true, timeout);
+    return member.awaitOwner(shard, _ -> true, timeout);
   }
 
   /**
@@ -318,7 +318,7 @@ public final class Shards implements AutoCloseable {
           ShardRoster.read(config, host, false).get(COUNT_CHECK_SECONDS, TimeUnit.SECONDS));
     } catch (ExecutionException | TimeoutException e) {
       ShardLoop.LOG.log(Level.DEBUG, "The shard count is checked when the coordinator answers", e);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     member.join();

@@ -92,9 +92,9 @@ class MemberHealthTest {
         shard -> {
           if (shard.leadership() instanceof FencedLeadership leadership) {
             // Called when the client begins the drain, and so starts its time limit.
-            leadership.onStop(cause -> hung.add(shard.leadership()));
+            leadership.onStop(_ -> hung.add(shard.leadership()));
           }
-          return shard.stopSignal().asStage().thenAccept(causes::add).thenCompose(it -> released);
+          return shard.stopSignal().asStage().thenAccept(causes::add).thenCompose(_ -> released);
         };
     Balance.await(member(health()).count(200).drainTimeout(Duration.ofHours(1)).startAsync(hangs));
 

@@ -86,7 +86,7 @@ final class ModelCandidacy implements Candidacy {
     }
     wasElected = true;
     try {
-      var unused = task.begin(granted).whenComplete((it, e) -> drain(granted, e != null));
+      var _ = task.begin(granted).whenComplete((_, e) -> drain(granted, e != null));
     } catch (Exception e) {
       throw new AssertionError(e);
     }
@@ -99,13 +99,13 @@ final class ModelCandidacy implements Candidacy {
     if (process.hooks.isPresent() && role == ShardHost.Role.SHARD) {
       granted.stop(StopSignal.Cause.CLOSING);
     }
-    var unused =
+    var _ =
         (elections.ignoresCalls ? none : granted.calls)
-            .thenCompose(it -> {
+            .thenCompose(_ -> {
               CompletionStage<Void> last = granted.lastAction.get().thenRun(() -> {});
               return elections.ignoresLastAction ? none : last;
             })
-            .whenComplete((it, e) -> returned(granted, retries));
+            .whenComplete((_, _) -> returned(granted, retries));
   }
 
   private void returned(Lease granted, boolean failed) {
@@ -160,7 +160,7 @@ final class ModelCandidacy implements Candidacy {
         isWaiting -> {
           if (isWaiting && asked != null && asked.cause().isEmpty()) {
             asked.successor = successor.value();
-            var unused = asked.released.thenRun(() -> done.complete(null));
+            var _ = asked.released.thenRun(() -> done.complete(null));
             asked.stop(StopSignal.Cause.HANDOVER);
           } else {
             done.completeExceptionally(new IllegalStateException("no such candidate"));
@@ -179,7 +179,7 @@ final class ModelCandidacy implements Candidacy {
           election.changed();
           return true;
         },
-        stored -> done.complete(null));
+        _ -> done.complete(null));
     return done;
   }
 

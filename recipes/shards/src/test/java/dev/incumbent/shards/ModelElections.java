@@ -188,7 +188,7 @@ final class ModelElections {
           live.stream()
               .filter(it -> it.name.value().equals(successor))
               .findFirst()
-              .orElse(live.get(0));
+              .orElse(live.getFirst());
       queue.remove(winner);
       holder = winner;
       long granted = ++token;

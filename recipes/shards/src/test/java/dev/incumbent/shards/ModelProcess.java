@@ -117,7 +117,7 @@ final class ModelProcess implements ShardHost {
   void drainAndExit() {
     isLeaving = true;
     // Closing the client waits for its releases.
-    var unused = member.close().thenRun(() -> call(() -> true, done -> crash()));
+    var _ = member.close().thenRun(() -> call(() -> true, _ -> crash()));
   }
 
   ModelElections elections() {
@@ -155,7 +155,7 @@ final class ModelProcess implements ShardHost {
           unnoticedEnds.clear();
           return renewedNanos = time.now();
         },
-        it -> {
+        _ -> {
           checkDeadlines();
           acknowledgedNanos = sentNanos;
         });
@@ -202,7 +202,7 @@ final class ModelProcess implements ShardHost {
     }
     working.add(shard);
     CompletableFuture<Void> returned = new CompletableFuture<>();
-    var unused =
+    var _ =
         shard
             .stopSignal()
             .asStage()
@@ -353,7 +353,7 @@ final class ModelProcess implements ShardHost {
     Observer observer = new Observer(Set.copyOf(names), changed);
     observers.add(observer);
     names.forEach(it -> watchedSince.putIfAbsent(it, time.now()));
-    call(() -> true, it -> changed.run());
+    call(() -> true, _ -> changed.run());
     return () -> observers.remove(observer);
   }
 

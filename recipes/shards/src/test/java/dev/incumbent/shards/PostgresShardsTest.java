@@ -92,7 +92,7 @@ class PostgresShardsTest {
 
     Member crashed = members.get(1);
     int orphans = crashed.shards.owned().size();
-    Shard lost = crashed.shards.call(crashed.shards.owned().get(0), Shard::current);
+    Shard lost = crashed.shards.call(crashed.shards.owned().getFirst(), Shard::current);
     long before = claims();
     crashed.crash();
     Balance.await(shards(0, 2, 3, 4));
@@ -160,7 +160,7 @@ class PostgresShardsTest {
         new QuiescenceProbe(
             survivor.incumbent.coordinator(), ttl.dividedBy(3), Duration.ofMinutes(2));
 
-    probe.await(new ElectionName("tenants/shard/" + members.get(1).shards.owned().get(0)));
+    probe.await(new ElectionName("tenants/shard/" + members.get(1).shards.owned().getFirst()));
     assertThat(probe.isQuiescent(new ElectionName("tenants/member/0"))).isFalse();
     assertThat(survivor.shards.status().unowned()).isZero();
     assertThat(claims()).isEqualTo(before);

@@ -45,8 +45,8 @@ class ReleasedShardsTest {
               .count(8)
               .address("http://new")
               .rebalanceDelay(Duration.ofSeconds(1))
-              .onOpen(it -> opened.await())
-              .onClose(it -> {})
+              .onOpen(_ -> opened.await())
+              .onClose(_ -> {})
               .build();
       next.publishError(Optional.of("no broker"));
       next.join();

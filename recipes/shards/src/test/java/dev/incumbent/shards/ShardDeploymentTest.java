@@ -49,7 +49,7 @@ class ShardDeploymentTest {
   void h2_aNewMemberWaitsForTheDelayWithoutAnAlert() {
     ShardSimulation simulation = new ShardSimulation(Kind.STORE, 8, TTL);
     simulation.rebalanceDelay = Duration.ofMinutes(3);
-    ModelProcess old = settle(simulation, 1).get(0);
+    ModelProcess old = settle(simulation, 1).getFirst();
     simulation.time.pass(4 * MINUTE);
     ModelProcess next = simulation.start();
 
@@ -121,7 +121,7 @@ class ShardDeploymentTest {
   void h2_aFailingMemberHandsOverDespiteTheDelay() {
     ShardSimulation simulation = new ShardSimulation(Kind.STORE, 1_024, TTL);
     simulation.rebalanceDelay = Duration.ofHours(1);
-    ModelProcess old = settle(simulation, 1).get(0);
+    ModelProcess old = settle(simulation, 1).getFirst();
     ModelProcess next = simulation.start();
     simulation.time.pass(2 * SECOND);
 
@@ -147,7 +147,7 @@ class ShardDeploymentTest {
   void h6_aSlowOpenIsReportedButNotTakenForAStall() {
     ShardSimulation simulation = new ShardSimulation(Kind.STORE, 2, TTL);
     simulation.hasHooks = () -> true;
-    ModelProcess old = settle(simulation, 1).get(0);
+    ModelProcess old = settle(simulation, 1).getFirst();
     ModelProcess slow = simulation.start();
     slow.hooks.orElseThrow().minOpenNanos = 3 * MINUTE;
     simulation.time.pass(MINUTE / 2);
@@ -155,7 +155,7 @@ class ShardDeploymentTest {
 
     simulation.time.pass(2 * MINUTE);
 
-    assertThat(old.member.findOwner(1, it -> true)).isEmpty();
+    assertThat(old.member.findOwner(1, _ -> true)).isEmpty();
     assertThat(old.listings).isZero();
     assertThat(simulation.elections.election("g/member/1").holder.storedMetadata.toUtf8())
         .containsPattern("state=active owns=Ag token=1 error=onOpen.of.shard.1\\S+ opening=1:AQ ");
@@ -171,7 +171,7 @@ class ShardDeploymentTest {
   void h6_aShardLeavesAMemberWhoseOpenFailsSlowly() {
     ShardSimulation simulation = new ShardSimulation(Kind.STORE, 2, TTL);
     simulation.hasHooks = () -> true;
-    ModelProcess old = settle(simulation, 1).get(0);
+    ModelProcess old = settle(simulation, 1).getFirst();
     ModelHooks hooks = simulation.start().hooks.orElseThrow();
     hooks.minOpenNanos = 70 * SECOND;
     hooks.openFails = true;
@@ -184,7 +184,7 @@ class ShardDeploymentTest {
   void h4_theFirstExclusionIsShortAndARepeatGrows() {
     ShardSimulation simulation = new ShardSimulation(Kind.STORE, 8, TTL);
     List<ModelProcess> members = settle(simulation, 2);
-    ModelProcess member = members.get(0);
+    ModelProcess member = members.getFirst();
 
     for (int seconds : new int[] {10, 60, 120, 0, 10}) {
       if (seconds == 0) {
@@ -213,7 +213,7 @@ class ShardDeploymentTest {
     for (Kind kind : Kind.values()) {
       ShardSimulation simulation = new ShardSimulation(kind, 8, TTL);
       simulation.address = "http://a";
-      ModelProcess dead = settle(simulation, 1).get(0);
+      ModelProcess dead = settle(simulation, 1).getFirst();
       dead.crash();
       ModelProcess next = simulation.start();
       while (next.working.size() < 8 && simulation.time.now() < MINUTE) {

@@ -68,7 +68,7 @@ class ShardHooksStressTest {
   void h6_holdsUnderLostLeasesFailuresAndDrains() throws Exception {
     Stream.generate(Member::new).limit(3).forEach(members::add);
     List<Future<?>> callers = new ArrayList<>();
-    IntStream.range(0, 6).forEach(it -> callers.add(threads.submit(this::keepCalling)));
+    IntStream.range(0, 6).forEach(_ -> callers.add(threads.submit(this::keepCalling)));
     List<String> needed =
         List.of("close", "late close", "failed open", "failed work", "failed close", "late call");
     for (int round = 0; round < ROUNDS || !seen.keySet().containsAll(needed); round++) {
@@ -115,7 +115,7 @@ class ShardHooksStressTest {
         } else if (state.isOpen) {
           member.callLate(state.leadership, number);
         }
-      } catch (NotOwnerException | LeadershipLostException refused) {
+      } catch (NotOwnerException | LeadershipLostException _) {
         pause(4);
       }
     }

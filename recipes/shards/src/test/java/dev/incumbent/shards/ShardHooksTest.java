@@ -57,7 +57,7 @@ class ShardHooksTest {
   /** With hooks that record their runs. */
   private Shards.Builder member(String name, Duration ttl) {
     clients.add(Incumbent.connect(coordinator.uri(), ClientConfig.of(name).withTtl(ttl)));
-    return Shards.of(clients.get(clients.size() - 1), "g")
+    return Shards.of(clients.getLast(), "g")
         .count(1)
         .address(name)
         .initialDelay(Duration.ZERO)
@@ -104,7 +104,7 @@ class ShardHooksTest {
 
   @Test
   void h6_anOpeningShardIsNeitherServedNorRoutedTo() throws Exception {
-    Shards a = member("a").onOpen(it -> block("open")).start(it -> events.add("work"));
+    Shards a = member("a").onOpen(_ -> block("open")).start(_ -> events.add("work"));
     Shards router = member("router").build();
     awaitEvent("open");
     Await.until(() -> router.status().members() == 1);
@@ -129,7 +129,7 @@ class ShardHooksTest {
     Balance.await(a);
     Shards b = member("b").start();
     Balance.await(a, b);
-    var unused = fork(THREADS, () -> first.get().call(() -> block("call")));
+    var _ = fork(THREADS, () -> first.get().call(() -> block("call")));
     awaitEvent("call");
 
     var drained = a.drain();
@@ -147,14 +147,14 @@ class ShardHooksTest {
     CountDownLatch closed = new CountDownLatch(1);
     Shards a =
         member("a")
-            .onClose(shard -> {
+            .onClose(_ -> {
               events.add("close");
               closed.await();
             })
-            .startAsync(it -> self);
+            .startAsync(_ -> self);
     Balance.await(a);
     Executor propagating = first.get().executor(THREADS);
-    var unused = a.drain();
+    var _ = a.drain();
     first.get().stopSignal().await();
     var unusedCall = fork(propagating, () -> a.call(0, () -> block("call")));
     awaitEvent("call");
@@ -171,7 +171,7 @@ class ShardHooksTest {
 
   @Test
   void h6_hooksCallTheirOwnShardEvenAfterTheStopSignalAndCloseTheirGroup() throws Exception {
-    ShardHook calls = it -> self.get().call(0, () -> events.add("in " + Shard.current().number()));
+    ShardHook calls = _ -> self.get().call(0, () -> events.add("in " + Shard.current().number()));
     self.complete(
         member("a")
             .onOpen(shard -> {
@@ -186,7 +186,7 @@ class ShardHooksTest {
               self.get().close();
               calls.run(shard);
             })
-            .start(it -> events.add("work")));
+            .start(_ -> events.add("work")));
 
     awaitEvent("in 0");
     self.get().close();
@@ -198,10 +198,10 @@ class ShardHooksTest {
   @Test
   void h6_failedWorkIsClosedUnderItsLeaseAfterTheLastCall() throws Exception {
     CompletableFuture<Void> work = new CompletableFuture<>();
-    Shards a = member("a").startAsync(it -> work.isDone() ? self : work);
+    Shards a = member("a").startAsync(_ -> work.isDone() ? self : work);
     self.complete(a);
     Balance.await(a);
-    var unused = fork(THREADS, () -> a.call(0, () -> block("call")));
+    var _ = fork(THREADS, () -> a.call(0, () -> block("call")));
     awaitEvent("call");
 
     work.completeExceptionally(new IOException("planted"));
@@ -216,14 +216,14 @@ class ShardHooksTest {
   @Test
   void h6_aFailedOpenIsFailingWorkAndIsNotClosed() {
     ShardHook fails =
-        shard -> {
+        _ -> {
           throw new AssertionError("planted");
         };
-    Shards a = member("a").onOpen(fails).start(it -> events.add("work"));
+    Shards a = member("a").onOpen(fails).start(_ -> events.add("work"));
 
-    Await.until(() -> !clients.get(0).coordinator().problems().isEmpty());
+    Await.until(() -> !clients.getFirst().coordinator().problems().isEmpty());
 
-    assertThat(clients.get(0).coordinator().problems())
+    assertThat(clients.getFirst().coordinator().problems())
         .singleElement()
         .returns("Shard 0 failed: AssertionError: planted", WorkProblem::cause);
     a.close();
@@ -233,7 +233,7 @@ class ShardHooksTest {
   @Test
   void h6_aFailedCloseIsCountedAndTheShardMoves() {
     ShardHook fails =
-        shard -> {
+        _ -> {
           throw new IOException("planted");
         };
     Shards a = member("a").onClose(fails).start();
@@ -273,7 +273,7 @@ class ShardHooksTest {
 
   @Test
   void h6_anAbandonedOpenIsClosedLate() {
-    Shards a = shortLived("a").onOpen(it -> block("open")).start(it -> events.add("work"));
+    Shards a = shortLived("a").onOpen(_ -> block("open")).start(_ -> events.add("work"));
     awaitEvent("open");
     a.close();
     Balance.await(shortLived("b").start());
@@ -286,7 +286,7 @@ class ShardHooksTest {
 
   @Test
   void h6_aCloseThatHangsIsAbandoned() {
-    Shards a = shortLived("a").onClose(it -> block("close")).start();
+    Shards a = shortLived("a").onClose(_ -> block("close")).start();
     Balance.await(a);
     Shards b = shortLived("b").start();
     Balance.await(a, b);
@@ -302,13 +302,13 @@ class ShardHooksTest {
     Duration drainTimeout = Duration.ofSeconds(8);
     member("a", Duration.ofSeconds(3))
         .drainTimeout(drainTimeout)
-        .onClose(it -> block("close"))
-        .startAsync(it -> CompletableFuture.failedStage(new IOException("planted")));
+        .onClose(_ -> block("close"))
+        .startAsync(_ -> CompletableFuture.failedStage(new IOException("planted")));
     awaitEvent("close");
     long startNanos = System.nanoTime();
 
     clients.add(coordinator.connect());
-    clients.get(1).lead("g/shard/0", it -> events.add("successor"));
+    clients.get(1).lead("g/shard/0", _ -> events.add("successor"));
     awaitEvent("successor");
 
     assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
@@ -340,7 +340,8 @@ class ShardHooksTest {
   void h6_closesOnACoordinatorThatWrapsItsLeaderships() throws Exception {
     Coordinator wrapping = decorate(Coordinator.class, coordinator.connect().coordinator());
     clients.add(Incumbent.with(wrapping));
-    Shards a = Shards.of(clients.get(0), "g").count(1).onClose(it -> events.add("close")).start();
+    Shards a =
+        Shards.of(clients.getFirst(), "g").count(1).onClose(_ -> events.add("close")).start();
     assertThat(a.awaitOwner(0, Duration.ofSeconds(20))).isPresent();
 
     a.close();
@@ -366,7 +367,7 @@ class ShardHooksTest {
   void h6_closesWhenTheIncumbentIsClosedFirst() {
     Balance.await(member("a").start());
 
-    clients.get(0).close();
+    clients.getFirst().close();
 
     assertThat(events).containsExactly("a open", "a close");
   }

@@ -106,7 +106,7 @@ final class ShardSimulation {
 
   ModelProcess start() {
     Optional<ModelHooks> hooks =
-        Optional.of(new ModelHooks(time)).filter(it -> hasHooks.getAsBoolean());
+        Optional.of(new ModelHooks(time)).filter(_ -> hasHooks.getAsBoolean());
     ShardConfig config =
         new ShardConfig(
             "g",

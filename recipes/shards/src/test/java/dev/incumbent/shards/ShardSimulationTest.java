@@ -136,7 +136,7 @@ class ShardSimulationTest {
   void h3_aNewCountWaitsForShardsThatOutliveACleanlyEndedSlot() {
     for (boolean crashLater : List.of(false, true)) {
       ShardSimulation simulation = new ShardSimulation(Kind.FENCED_CLUSTER, 30, 3 * TTL);
-      ModelProcess old = settle(simulation, 1).get(0);
+      ModelProcess old = settle(simulation, 1).getFirst();
       simulation.change(3, 3 * TTL);
       ModelProcess next = simulation.start();
       simulation.releaseSlotFirst(old);
@@ -177,7 +177,7 @@ class ShardSimulationTest {
   @Test
   void aRestartWithTheSameCountDoesNotWaitAfterACrash() {
     ShardSimulation simulation = new ShardSimulation(Kind.FENCED_CLUSTER, 8, 6 * TTL);
-    settle(simulation, 1).get(0).crash();
+    settle(simulation, 1).getFirst().crash();
     simulation.start();
     simulation.await("the restart", TTL, simulation::isBalanced);
   }
@@ -204,7 +204,7 @@ class ShardSimulationTest {
   @Test
   void readsOncePerFifthOfTheTtlOnAStoreThatBillsRequests() {
     ShardSimulation simulation = new ShardSimulation(Kind.BILLED_STORE, 8, 30 * SECOND);
-    ModelProcess member = settle(simulation, 3).get(0);
+    ModelProcess member = settle(simulation, 3).getFirst();
     simulation.time.pass(TTL);
     member.listings = 0;
     member.readsByName = 0;
@@ -222,7 +222,8 @@ class ShardSimulationTest {
     assertThat(members).allMatch(it -> it.listings == 0);
 
     simulation.start();
-    simulation.await("the new member", SECOND, () -> members.get(0).member.status().members() == 4);
+    simulation.await(
+        "the new member", SECOND, () -> members.getFirst().member.status().members() == 4);
   }
 
   @Test
@@ -239,7 +240,7 @@ class ShardSimulationTest {
   @Test
   void findsAMemberBeyondADeletedSlot() {
     ShardSimulation simulation = new ShardSimulation(Kind.STORE, 8, 12 * TTL);
-    ModelProcess first = settle(simulation, 1).get(0);
+    ModelProcess first = settle(simulation, 1).getFirst();
     var drained = first.member.drain();
     simulation.await("the drain", TTL, drained::isDone);
     first.cut(8 * TTL);
@@ -251,7 +252,7 @@ class ShardSimulationTest {
   @Test
   void h3_aNewCountSeesAMemberBeyondADeletedSlot() {
     ShardSimulation simulation = new ShardSimulation(Kind.STORE, 3, 12 * TTL);
-    ModelProcess next = settle(simulation, 1).get(0);
+    ModelProcess next = settle(simulation, 1).getFirst();
     var drained = next.member.drain();
     simulation.await("the drain", TTL, drained::isDone);
     next.cut(4 * TTL);

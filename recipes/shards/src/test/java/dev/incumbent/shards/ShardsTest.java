@@ -82,7 +82,7 @@ class ShardsTest {
   void fiveMembersThatStartTogetherMoveNothing() {
     List<Shards.Builder> builders =
         IntStream.range(0, 5)
-            .mapToObj(it -> member(32).initialDelay(Duration.ofSeconds(15)))
+            .mapToObj(_ -> member(32).initialDelay(Duration.ofSeconds(15)))
             .toList();
     Balance.await(builders.stream().map(it -> it.start(counted)).toArray(Shards[]::new));
     assertThat(stops).isEmpty();
@@ -114,7 +114,7 @@ class ShardsTest {
             .start(shard -> {
               var lease = WriterIdentity.of(shard.leadership()).remaining();
               try {
-                var unused =
+                var _ =
                     new WriteDeadline(Duration.ofSeconds(30), lease)
                         .await(new CompletableFuture<>());
               } catch (TimeoutException e) {
@@ -158,7 +158,7 @@ class ShardsTest {
     Shards b = member(2).start();
     Shards router = member(2).build();
     Balance.await(a, b);
-    int shard = a.owned().get(0);
+    int shard = a.owned().getFirst();
     Await.until(() -> router.ownerOf(shard).isPresent());
 
     assertThat(a.call(shard, () -> Shard.current().number())).isEqualTo(shard);
@@ -202,7 +202,7 @@ class ShardsTest {
     a.call(
         0,
         () -> {
-          var unused = a.drain();
+          var _ = a.drain();
           Shard.current().stopSignal().await();
           assertThat(a.call(0, b::owned)).isEmpty();
           return 0;
@@ -292,7 +292,7 @@ class ShardsTest {
   @Test
   void h3_aNewCountWaitsForShardsThatOutliveTheirMembersSlot() throws Exception {
     CountDownLatch release = new CountDownLatch(1);
-    Shards old = member(2).drainTimeout(Duration.ofHours(1)).start(shard -> release.await());
+    Shards old = member(2).drainTimeout(Duration.ofHours(1)).start(_ -> release.await());
     Balance.await(old);
     Shards next = shortLivedMember(1).previousCount(2).start();
     ElectionName slot = new ElectionName(group + "/member/0");
@@ -302,7 +302,7 @@ class ShardsTest {
       Await.answer(elections.operate(slot, new OperatorAct.Pause()));
       coordinator.revoke(slot.value());
       Await.until(() -> old.owned().isEmpty());
-      var unused = old.drain();
+      var _ = old.drain();
       log.await("may still work with another shard count");
       assertThat(next.owned()).isEmpty();
     } finally {
@@ -347,7 +347,7 @@ class ShardsTest {
     Shards healthy = member(4).start();
     Shards broken =
         member(4)
-            .start(shard -> {
+            .start(_ -> {
               throw new IllegalStateException("planted");
             });
 
@@ -371,7 +371,7 @@ class ShardsTest {
   void abandonsWorkThatIgnoresItsStopSignal() {
     CountDownLatch release = new CountDownLatch(1);
     Shards stuck =
-        shortLivedMember(2).drainTimeout(Duration.ofSeconds(1)).start(shard -> release.await());
+        shortLivedMember(2).drainTimeout(Duration.ofSeconds(1)).start(_ -> release.await());
     Balance.await(stuck);
     Shards other = shortLivedMember(2).start();
     Balance.await(stuck, other);

@@ -139,7 +139,7 @@ public final class FenceAudit implements AutoCloseable {
               + " as in a @Transactional test, or that run in withoutFence do not count.");
     }
     if (unfenced > 0) {
-      UnfencedWrite first = reported.get(0);
+      UnfencedWrite first = reported.getFirst();
       AssertionError failure =
           new AssertionError(
               ("%s. Use leadership.executor(pool) for work on other threads, and write and flush"

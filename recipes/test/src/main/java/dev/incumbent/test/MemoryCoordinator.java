@@ -77,7 +77,7 @@ final class MemoryCoordinator implements Coordinator, CoordinatorWiring {
   public Candidacy campaign(CampaignConfig config, LeaderTask task) {
     Candidacy candidacy = client.campaign(config, task);
     candidacies.put(candidacy, config);
-    var _ = candidacy.finished().whenComplete((end, no) -> candidacies.remove(candidacy));
+    var _ = candidacy.finished().whenComplete((_, _) -> candidacies.remove(candidacy));
     return candidacy;
   }
 

@@ -73,7 +73,7 @@ final class CrashAdviceTest {
             .campaign(it -> it.revocation(Revocation.ON_SUSPICION))
             .fastFailover();
     replica
-        .lead("report", options, it -> {})
+        .lead("report", options, _ -> {})
         .finished()
         .toCompletableFuture()
         .get(1, TimeUnit.MINUTES);

@@ -115,7 +115,7 @@ class FenceAuditTest {
   @Tag("client")
   void ignoresACoordinatorThatWasGivenTheFencedDataSource() {
     try (Incumbent incumbent = Incumbent.connect(database)) {
-      incumbent.lead("mail", LeadOptions.defaults().fencedBy(database.fence()), it -> run(INSERT));
+      incumbent.lead("mail", LeadOptions.defaults().fencedBy(database.fence()), _ -> run(INSERT));
       audit.awaitWrites(1, Duration.ofMinutes(1));
     }
 
@@ -129,7 +129,7 @@ class FenceAuditTest {
         () ->
             IntStream.range(0, 2)
                 .parallel()
-                .mapToObj(i -> onTwoThreads.arriveAndAwaitAdvance() > 0 && run(INSERT))
+                .mapToObj(_ -> onTwoThreads.arriveAndAwaitAdvance() > 0 && run(INSERT))
                 .toList();
     // On this thread, the stream would use JUnit's pool, which may have no second thread for it.
     FutureTask<List<Boolean>> work = new FutureTask<>(() -> leadership.call(stream));
@@ -253,7 +253,7 @@ class FenceAuditTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {DataSource.class},
-                (proxy, method, args) -> method.invoke(database, args));
+                (_, method, args) -> method.invoke(database, args));
     try (FenceAudit second = FenceAudit.of(wrapper)) {
       run(INSERT);
       assertThatThrownBy(second::assertAllWritesFenced).hasMessageContaining("1 of 1");
@@ -265,7 +265,7 @@ class FenceAuditTest {
 
   @Test
   void keepsTwentyStackTraces() {
-    IntStream.range(0, 25).forEach(i -> run(INSERT));
+    IntStream.range(0, 25).forEach(_ -> run(INSERT));
 
     assertThatThrownBy(audit::assertAllWritesFenced)
         .hasMessageContaining("25 of 25")

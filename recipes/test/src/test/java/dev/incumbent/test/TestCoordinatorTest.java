@@ -79,7 +79,7 @@ final class TestCoordinatorTest {
     stand(coordinator.connect(), "b");
 
     // It fails until the other replica has joined.
-    while (first.stepDown().handle((done, e) -> e != null).toCompletableFuture().get()) {
+    while (first.stepDown().handle((_, e) -> e != null).toCompletableFuture().get()) {
       Thread.sleep(10);
     }
     assertThat(leaders.take()).isEqualTo("b");
@@ -144,7 +144,7 @@ final class TestCoordinatorTest {
         leadership.call(() ->
             List.of(
                 wrapped.submit(find),
-                wrapped.invokeAll(List.of(find)).get(0),
+                wrapped.invokeAll(List.of(find)).getFirst(),
                 plain.submit(CurrentLeadership.wrapCallable(find)),
                 CompletableFuture.supplyAsync(
                     CurrentLeadership.wrapSupplier(CurrentLeadership::find), plain)));

@@ -65,7 +65,7 @@ class VerifyAllTest {
     verify("--offline");
 
     assertThat(Files.readAllLines(tagged)).containsExactly("**/*$*", "a/WholeTest.java");
-    assertThat(checkout.builds().get(0)).contains("-Dsurefire.excludesFile=" + tagged);
+    assertThat(checkout.builds().getFirst()).contains("-Dsurefire.excludesFile=" + tagged);
   }
 
   @Test
@@ -283,7 +283,7 @@ class VerifyAllTest {
 
     List<String> starts =
         checkout.builds().stream().map(it -> it.replaceAll(".*from=(\\d+) .*", "$1")).toList();
-    assertThat(starts.subList(0, 3)).containsOnly(starts.get(0)).doesNotContain(starts.get(3));
+    assertThat(starts.subList(0, 3)).containsOnly(starts.getFirst()).doesNotContain(starts.get(3));
     assertThat(checkout.builds().get(3)).contains("-pl recipes/jobs ", "-Dseeds.count=5000 ");
   }
 

@@ -80,12 +80,12 @@ class CallerConnectionTest {
       try {
         return switch (this) {
           case CLUSTER_LOCK -> bean.locked(body);
-          case LOCKS -> locks.call("key", Duration.ofMinutes(1), lock -> body.get());
+          case LOCKS -> locks.call("key", Duration.ofMinutes(1), _ -> body.get());
           case LEADER_ONLY -> bean.leading(body);
           case PER_SHARD -> {
             List<T> results = new ArrayList<>();
             bean.sharded(() -> results.add(body.get()));
-            yield results.get(0);
+            yield results.getFirst();
           }
         };
       } catch (InterruptedException e) {
@@ -123,7 +123,7 @@ class CallerConnectionTest {
 
   @AfterEach
   void leavesNothingBehind() {
-    var unused = checks.takeEntries();
+    var _ = checks.takeEntries();
     assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
     Await.until(() -> pool().getHikariPoolMXBean().getActiveConnections() == 0);
     resizePool(1);
@@ -155,7 +155,7 @@ class CallerConnectionTest {
   void storesThemIfTheBodysTransactionReplacedTheCallersConnection(Guard guard) {
     Runnable body =
         () -> {
-          replica.bean(TransactionTemplate.class).executeWithoutResult(it -> add("b"));
+          replica.bean(TransactionTemplate.class).executeWithoutResult(_ -> add("b"));
           add("c");
         };
     inScope(() -> add("a"), () -> guard.run(body), () -> afterTakeover(() -> add("d")));
@@ -272,7 +272,7 @@ class CallerConnectionTest {
       cursor.forEach(it -> afterTakeover(() -> entries.add(it)));
     });
     Supplier<Stream<String>> query =
-        () -> jdbc.queryForStream("SELECT what FROM entry", (row, i) -> row.getString(1));
+        () -> jdbc.queryForStream("SELECT what FROM entry", (row, _) -> row.getString(1));
     inScope(() -> {
       try (Stream<String> rows = Guard.CLUSTER_LOCK.call(query)) {
         rows.forEach(it -> afterTakeover(() -> add(it)));
@@ -312,7 +312,7 @@ class CallerConnectionTest {
   private static void inScope(Runnable... steps) {
     var scope = new TransactionTemplate(replica.bean(PlatformTransactionManager.class));
     scope.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
-    scope.executeWithoutResult(it -> List.of(steps).forEach(Runnable::run));
+    scope.executeWithoutResult(_ -> List.of(steps).forEach(Runnable::run));
   }
 
   private static void fail(Guard guard, Runnable body) {

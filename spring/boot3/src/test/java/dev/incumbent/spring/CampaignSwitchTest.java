@@ -90,7 +90,7 @@ class CampaignSwitchTest {
     Await.until(() ->
         jobs.history("export", 1).stream()
             .anyMatch(it -> it.number() == number && it.state() == RunState.SUCCEEDED));
-    return jobs.history("export", 1).get(0);
+    return jobs.history("export", 1).getFirst();
   }
 
   @Test
@@ -222,7 +222,7 @@ class CampaignSwitchTest {
     try (Replica only = start("a", OFF)) {
       Jobs jobs = only.bean(Jobs.class);
       CountDownLatch ran = new CountDownLatch(1);
-      jobs.schedule(JobDefinition.onRequest("own"), run -> ran.countDown());
+      jobs.schedule(JobDefinition.onRequest("own"), _ -> ran.countDown());
       CampaignSwitch campaign = only.bean(CampaignSwitch.class);
       campaign.add(new Failing());
 
@@ -352,7 +352,7 @@ class CampaignSwitchTest {
     OffUntilShutdown(CampaignSwitch campaign, Jobs jobs) {
       this.campaign = campaign;
       this.jobs = jobs;
-      var unused = campaign.switchOff();
+      var _ = campaign.switchOff();
     }
 
     @Override

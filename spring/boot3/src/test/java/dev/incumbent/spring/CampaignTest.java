@@ -96,7 +96,7 @@ class CampaignTest {
         Incumbent.connect(
             coordinator.uri(), ClientConfig.of("old").withTtl(Duration.ofSeconds(3)))) {
       crashed.lead("job", leadership -> leadership.stopSignal().await());
-      Runnable unused = coordinator.cutOff("job");
+      Runnable _ = coordinator.cutOff("job");
 
       try (Replica restarted = start(List.of(Ready.class), "a")) {
         assertThat(restarted.bean(Ready.class).runs()).isEqualTo(1);
@@ -263,7 +263,7 @@ class CampaignTest {
   /** Delays the work of each leadership for two renewals. */
   static class SlowToBegin implements LeadershipListener {
     SlowToBegin(Incumbent incumbent) {
-      var unused = incumbent.observe(this);
+      var _ = incumbent.observe(this);
     }
 
     @Override

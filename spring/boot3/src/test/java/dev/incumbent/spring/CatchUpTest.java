@@ -110,7 +110,7 @@ class CatchUpTest {
 
   @Test
   void runnersAndReadyListenersRunInOrderAlthoughOneThrows() throws Exception {
-    try (Replica next = deploy(it -> {}, Startup.class, Command.class, Runs.class)) {
+    try (Replica next = deploy(_ -> {}, Startup.class, Command.class, Runs.class)) {
       Queue<String> runs = next.bean(Runs.class).all;
       Await.until(() -> runs.size() == 3);
       assertThat(runs).contains("runner on incumbent", "command on incumbent");

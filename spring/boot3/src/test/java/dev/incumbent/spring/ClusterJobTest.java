@@ -116,7 +116,7 @@ class ClusterJobTest {
     TransactionTemplate template =
         new TransactionTemplate(replica.bean(PlatformTransactionManager.class));
     template.setPropagationBehavior(propagation.value());
-    template.executeWithoutResult(status -> work.run());
+    template.executeWithoutResult(_ -> work.run());
   }
 
   @ParameterizedTest
@@ -257,7 +257,7 @@ class ClusterJobTest {
           () ->
               replica.bean(Jobs.class).history("failing", 99).stream()
                   .filter(it -> it.failures() > 0)
-                  .reduce((newer, older) -> older);
+                  .reduce((_, older) -> older);
       Await.until(() -> oldest.get().isPresent());
       assertThat(oldest.get().orElseThrow().detail()).endsWith("planted");
       return oldest.get().orElseThrow();
@@ -338,7 +338,7 @@ class ClusterJobTest {
 
       run(replica, "required", body);
 
-      assertThat(seen.get(0) == Revocation.AFTER_LEASE).isEqualTo(other == Maintenance.class);
+      assertThat(seen.getFirst() == Revocation.AFTER_LEASE).isEqualTo(other == Maintenance.class);
     }
   }
 
@@ -398,7 +398,7 @@ class ClusterJobTest {
       if (allowed) {
         assertThat(endpoint(replica, "control", "tick", "pause"))
             .isEqualTo(Map.of("changed", true));
-        assertThat(replica.bean(Jobs.class).list().get(0).paused()).isTrue();
+        assertThat(replica.bean(Jobs.class).list().getFirst().paused()).isTrue();
         assertThat(endpoint(replica, "control", "tick", "resume-without-catch-up"))
             .isEqualTo(Map.of("changed", true));
         assertThat(endpoint(replica, "control", "tick", "cancel"))
@@ -584,7 +584,7 @@ class ClusterJobTest {
     void slow() {
       jdbc.update("INSERT INTO entry VALUES ('outer')");
       inner.executeWithoutResult(
-          status -> jdbc.execute("INSERT INTO entry VALUES ('inner'); SELECT pg_sleep(3600)"));
+          _ -> jdbc.execute("INSERT INTO entry VALUES ('inner'); SELECT pg_sleep(3600)"));
     }
   }
 

@@ -199,13 +199,13 @@ class ClusterLockTest {
   void rejectsALockInATransactionExceptInAnOrdinaryTest() {
     try (Replica a = start()) {
       TransactionTemplate untouched = a.bean(TransactionTemplate.class);
-      assertThatThrownBy(() -> untouched.execute(it -> a.bean(Orders.class).tryKeys(7)))
+      assertThatThrownBy(() -> untouched.execute(_ -> a.bean(Orders.class).tryKeys(7)))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("Put @ClusterLock on the method that begins the transaction");
     }
     try (Replica a = start(List.of(), "incumbent.fenced=false")) {
       Leadership lock =
-          a.bean(TransactionTemplate.class).execute(it -> a.bean(Orders.class).tryKeys(7));
+          a.bean(TransactionTemplate.class).execute(_ -> a.bean(Orders.class).tryKeys(7));
       assertThat(lock.election()).isEqualTo(locks(a).electionOf(7));
     }
   }
@@ -263,7 +263,7 @@ class ClusterLockTest {
         outside.update("DELETE FROM entry");
 
         assertThat(a.bean(Orders.class).charge(7, find)).isNull();
-        assertThat(locks(a).<Object, Exception>call(7, PATIENCE, lock -> find.call())).isNull();
+        assertThat(locks(a).<Object, Exception>call(7, PATIENCE, _ -> find.call())).isNull();
         assertThat(find.call()).isNull();
       } finally {
         TransactionSynchronizationManager.unbindResource(factory);
@@ -292,7 +292,7 @@ class ClusterLockTest {
 
               try (Stream<?> rows = view.createNativeQuery("TABLE entry").getResultStream()) {
                 return assertThat(
-                        rows.map(row -> catchThrowable(() -> orders.charge(7, () -> 0))).toList())
+                        rows.map(_ -> catchThrowable(() -> orders.charge(7, () -> 0))).toList())
                     .hasSize(2)
                     .hasOnlyElementsOfType(LockTimeoutException.class);
               }
@@ -300,7 +300,7 @@ class ClusterLockTest {
               TransactionSynchronizationManager.unbindResource(factory);
             }
           };
-      locks(a).call(7, PATIENCE, lock -> threads.submit(request).get());
+      locks(a).call(7, PATIENCE, _ -> threads.submit(request).get());
     }
   }
 
@@ -328,14 +328,14 @@ class ClusterLockTest {
       assertThatThrownBy(() -> advised.retried(flaky))
           .isInstanceOfSatisfying(
               LockExpiredException.class, it -> assertThat(it.result()).isEqualTo("charged"));
-      assertThat(attempts).hasSize(2).containsOnly(attempts.get(0));
+      assertThat(attempts).hasSize(2).containsOnly(attempts.getFirst());
     }
   }
 
   @Test
   void rejectsALeadersLockIfTheOrderOfAsyncPutsItsTransactionFirst() {
     try (Replica a = start(PostgresTest.FirstAsync.class, Advised.class)) {
-      var unused = coordinator.awaitLeadership("job");
+      var _ = coordinator.awaitLeadership("job");
       assertThatThrownBy(a.bean(Advised.class)::leadAndLock).isInstanceOf(RejectedException.class);
     }
   }
@@ -367,7 +367,7 @@ class ClusterLockTest {
           call -> {
             try {
               return ((ProxyMethodInvocation) call).invocableClone().proceed();
-            } catch (Exception e) {
+            } catch (Exception _) {
               return call.proceed();
             }
           };

@@ -50,7 +50,7 @@ class DefaultPoolTest {
       for (int i = 0; i < 6; i++) {
         jobs.schedule(
             JobDefinition.onRequest("job" + i),
-            run -> {
+            _ -> {
               running.incrementAndGet();
               resumes.await();
             });

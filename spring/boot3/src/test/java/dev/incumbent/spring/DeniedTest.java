@@ -85,7 +85,7 @@ class DeniedTest {
     try (Replica replica = start(Replica.Application.class, "permitted", "incumbent.ttl=20s")) {
       awaitDenial(replica, "job");
 
-      var unused = ca.revoke("app");
+      var _ = ca.revoke("app");
       write("app", "incumbent:lead:job");
       write("node", "incumbent:node");
 

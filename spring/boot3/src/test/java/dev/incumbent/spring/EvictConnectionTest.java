@@ -59,7 +59,7 @@ class EvictConnectionTest {
     FutureTask<Integer> task = new FutureTask<>(evict);
     if (inJob) {
       Jobs jobs = replica.bean(Jobs.class);
-      jobs.schedule(JobDefinition.onRequest("evict-" + inTransaction), run -> task.run());
+      jobs.schedule(JobDefinition.onRequest("evict-" + inTransaction), _ -> task.run());
       jobs.runNow("evict-" + inTransaction);
     } else {
       task.run();

@@ -56,7 +56,7 @@ class HealthTest {
                 "incumbent.ttl=2s",
                 "management.endpoints.web.exposure.include=health",
                 "incumbent.down-on-outage=" + downOnOutage)) {
-      Runnable unused = coordinator.cutOff("job");
+      Runnable _ = coordinator.cutOff("job");
 
       Replica.await(() -> !replica.bean(ReplicaStatus.class).isConnected(), "it is cut off");
 

@@ -55,13 +55,13 @@ class JobLifecycleTest {
   private static final String EVERY_SECOND = "* * * * * *";
   private static final String OFF = "incumbent.campaign=false";
 
-  private static volatile Consumer<ApplicationContext> action = context -> {};
+  private static volatile Consumer<ApplicationContext> action = _ -> {};
 
   private final String url = Replica.memory(UUID.randomUUID() + ";USER=sa");
 
   @BeforeEach
   void reset() {
-    action = context -> {};
+    action = _ -> {};
   }
 
   private Replica start(List<Class<?>> beans, String... more) {
@@ -115,7 +115,7 @@ class JobLifecycleTest {
   void j8_aRestartResumesTheJobsInCodeThatTheApplicationHasNotReplaced() {
     try (Replica replica = start(List.of(InCode.class))) {
       Jobs jobs = replica.bean(Jobs.class);
-      jobs.schedule(JobDefinition.onRequest("gone"), run -> {});
+      jobs.schedule(JobDefinition.onRequest("gone"), _ -> {});
       replica.context().stop();
       jobs.unschedule("gone");
       replica.context().start();
@@ -163,7 +163,7 @@ class JobLifecycleTest {
   @Test
   void j8_anOlderRequestWaitsUntilStartupCodeRepeatsIt() {
     action =
-        context -> {
+        _ -> {
           throw new IllegalStateException("no tenants");
         };
     assertThatThrownBy(() -> start(List.of(Tick.class, RefreshMethod.class)))
@@ -232,7 +232,7 @@ class JobLifecycleTest {
         assertThat(child.getBean(Jobs.class)).isSameAs(jobs);
         Await.until(child.getBean(Slow.class).started);
       }
-      assertThat(jobs.history("slow", 1).get(0).state()).isEqualTo(RunState.RETRYING);
+      assertThat(jobs.history("slow", 1).getFirst().state()).isEqualTo(RunState.RETRYING);
       assertThatThrownBy(child(parent, Tick.class)::run).hasStackTraceContaining("two jobs named");
 
       awaitRun(parent.bean(Tick.class).runs);
@@ -252,7 +252,7 @@ class JobLifecycleTest {
     action = context -> assertNeverStarted(context.getBean(Jobs.class), "mail");
     try (Replica replica = start(List.of(InCode.class, SlowBean.class), OFF)) {
       Jobs jobs = replica.bean(Jobs.class);
-      jobs.schedule(JobDefinition.of("later", EVERY_SECOND), run -> {});
+      jobs.schedule(JobDefinition.of("later", EVERY_SECOND), _ -> {});
       assertNeverStarted(jobs, "later");
 
       jobs.join();
@@ -342,8 +342,8 @@ class JobLifecycleTest {
 
     InCode(Jobs jobs) {
       jobs.schedule(
-          JobDefinition.of("mail", EVERY_SECOND, ZoneOffset.UTC), run -> runs.incrementAndGet());
-      jobs.scheduleTransactional(JobDefinition.onRequest("sync"), (run, connection) -> {});
+          JobDefinition.of("mail", EVERY_SECOND, ZoneOffset.UTC), _ -> runs.incrementAndGet());
+      jobs.scheduleTransactional(JobDefinition.onRequest("sync"), (_, _) -> {});
     }
   }
 
@@ -404,13 +404,13 @@ class JobLifecycleTest {
 
   static class SwitchesOff {
     SwitchesOff(CampaignSwitch campaign) {
-      var unused = campaign.switchOff();
+      var _ = campaign.switchOff();
     }
   }
 
   record JobsAfterRunners(Jobs jobs, CampaignSwitch campaign) {
     JobsAfterRunners {
-      var unused = jobs.drain();
+      var _ = jobs.drain();
     }
 
     @EventListener(ApplicationReadyEvent.class)

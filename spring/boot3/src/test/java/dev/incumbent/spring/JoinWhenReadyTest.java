@@ -85,7 +85,7 @@ class JoinWhenReadyTest {
       Await.until(() -> owned(a) == 4);
     }
     String never = "incumbent.shards.routed.join-when-ready=false";
-    start(it -> assertThat(log.text()).contains("as b#"), "b", COUNT, ADDRESS, never).close();
+    start(_ -> assertThat(log.text()).contains("as b#"), "b", COUNT, ADDRESS, never).close();
   }
 
   @ParameterizedTest
@@ -130,7 +130,7 @@ class JoinWhenReadyTest {
 
   @Test
   void aReadyReplicaJoinsOnlyWhenItCampaigns() {
-    try (Replica a = start(it -> {}, "a", COUNT, WHEN_READY, "incumbent.campaign=false")) {
+    try (Replica a = start(_ -> {}, "a", COUNT, WHEN_READY, "incumbent.campaign=false")) {
       assertThat(log.text()).doesNotContain(JOINED);
 
       a.bean(CampaignSwitch.class).switchOn();
@@ -141,12 +141,12 @@ class JoinWhenReadyTest {
 
   @Test
   void aWrongCountFailsTheStartBeforeTheReplicaIsReady() {
-    try (Replica a = start(it -> {}, "a", COUNT)) {
+    try (Replica a = start(_ -> {}, "a", COUNT)) {
       Await.until(() -> owned(a) == 4);
       assertThat(states).contains(ACCEPTING_TRAFFIC);
       states.clear();
 
-      assertThatThrownBy(() -> start(it -> {}, "b", "incumbent.shards.routed.count=8", WHEN_READY))
+      assertThatThrownBy(() -> start(_ -> {}, "b", "incumbent.shards.routed.count=8", WHEN_READY))
           .hasStackTraceContaining("into 4 shards, but this member into 8");
       assertThat(states).doesNotContain(ACCEPTING_TRAFFIC);
     }
@@ -156,9 +156,9 @@ class JoinWhenReadyTest {
   void aRebalanceDelayHoldsShardsBackUntilTheirOwnerDrains() {
     String delay = "incumbent.shards.routed.rebalance-delay=5m";
     String other = "incumbent.shards.undelayed.count=4";
-    try (Replica a = start(it -> {}, "a", COUNT, delay, other)) {
+    try (Replica a = start(_ -> {}, "a", COUNT, delay, other)) {
       Await.until(() -> owned(a) == 4);
-      try (Replica b = start(it -> {}, "b", COUNT, delay, other)) {
+      try (Replica b = start(_ -> {}, "b", COUNT, delay, other)) {
         Await.until(() -> b.bean("undelayedShards", Shards.class).owned().size() == 2);
         Await.until(() -> a.bean("undelayedShards", Shards.class).status().unowned() == 0);
         assertThat(owned(a)).isEqualTo(4);
@@ -182,7 +182,7 @@ class JoinWhenReadyTest {
     all.add("logging.level.dev.incumbent.shards=info");
     return Replica.start(
         context -> {
-          ApplicationRunner bean = arguments -> runner.accept(context);
+          ApplicationRunner bean = _ -> runner.accept(context);
           ((GenericApplicationContext) context).registerBean(ApplicationRunner.class, () -> bean);
           context.addApplicationListener(event -> {
             if (event instanceof AvailabilityChangeEvent<?> change) {

@@ -117,7 +117,7 @@ class KafkaLifecycleTest {
 
   private void send(int count) {
     IntStream.range(0, count)
-        .forEach(i -> {
+        .forEach(_ -> {
           String order = "order " + sent.size();
           producer.send(new ProducerRecord<>(topic, sent.size() % 2, null, order));
           sent.add(order);
@@ -152,7 +152,7 @@ class KafkaLifecycleTest {
                     .count()
                 == 2);
         a.bean(Store.class).beforeWrite =
-            order -> {
+            _ -> {
               held.complete(null);
               mayContinue.join();
             };
@@ -351,11 +351,11 @@ class KafkaLifecycleTest {
       Await.until(() -> a.leads("orders"));
       try (Replica b = start("b", Records.class)) {
         Leadership ended = endedLock(a);
-        a.bean(Store.class).beforeWrite = order -> ended.requireValid();
+        a.bean(Store.class).beforeWrite = _ -> ended.requireValid();
         send(4);
 
         awaitAllSaved();
-        assertThat(problems(a).get(0)).contains("FAILING", "ordersOnLeader", "no longer valid");
+        assertThat(problems(a).getFirst()).contains("FAILING", "ordersOnLeader", "no longer valid");
         assertThat(b.leads("orders")).isTrue();
       }
     }
@@ -369,7 +369,7 @@ class KafkaLifecycleTest {
       try {
         AtomicBoolean isFirst = new AtomicBoolean(true);
         a.bean(Store.class).beforeWrite =
-            order -> {
+            _ -> {
               if (isFirst.getAndSet(false)) {
                 throw new IllegalStateException("an ordinary error");
               }

@@ -123,7 +123,7 @@ class ListenerContainerTest extends TaskFixture {
     @Autowired JdbcTemplate jdbc;
 
     void store() {
-      long token = Lineage.current().leaderships().get(0).token().value();
+      long token = Lineage.current().leaderships().getFirst().token().value();
       jdbc.update("INSERT INTO entry VALUES (?)", token);
     }
   }

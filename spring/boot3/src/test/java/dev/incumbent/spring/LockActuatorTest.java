@@ -55,7 +55,7 @@ class LockActuatorTest {
       assertThat(replica.bean(IncumbentEndpoint.class).status()).doesNotContainKey("locks");
 
       for (int key = 0; key < 50; key++) {
-        orders.call(key, Duration.ofMinutes(1), lock -> 0);
+        orders.call(key, Duration.ofMinutes(1), _ -> 0);
       }
 
       Object locks = replica.bean(IncumbentEndpoint.class).status().get("locks");

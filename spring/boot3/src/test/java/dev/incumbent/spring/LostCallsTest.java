@@ -57,7 +57,7 @@ class LostCallsTest {
 
   private static void assertMisuse(Replica replica, String... cause) {
     assertThat(problems(replica)).hasSize(1);
-    WorkProblem problem = problems(replica).get(0);
+    WorkProblem problem = problems(replica).getFirst();
     assertThat(problem.kind()).isEqualTo(WorkProblem.Kind.MISUSE);
     assertThat(problem.name()).isEqualTo("job");
     assertThat(problem.cause()).contains(cause);

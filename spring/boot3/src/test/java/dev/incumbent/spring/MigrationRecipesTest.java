@@ -136,12 +136,12 @@ class MigrationRecipesTest {
     // docs begin
     @Bean
     ApplicationRunner reportSchedules(Jobs jobs, Reports reports) {
-      return args -> {
+      return _ -> {
         for (var tenant : reports.cronByTenant().entrySet()) {
           String name = "report." + tenant.getKey();
           jobs.schedule(
               JobDefinition.of(name, tenant.getValue()).onUnknownOutcome(UnknownOutcome.SKIP),
-              run -> reports.send(tenant.getKey()));
+              _ -> reports.send(tenant.getKey()));
         }
       };
     }

@@ -91,7 +91,7 @@ class MigrationTest {
     try (Replica replica =
         start(List.of(Mail.class), "mail.cron=" + cron, "incumbent.jobs.max-concurrent-runs=1")) {
       Jobs jobs = replica.bean(Jobs.class);
-      jobs.schedule(JobDefinition.onRequest("slow"), run -> end.acquire());
+      jobs.schedule(JobDefinition.onRequest("slow"), _ -> end.acquire());
       jobs.runNow("slow");
       for (int seconds : List.of(0, 30, 61)) {
         Replica.await(
@@ -106,7 +106,7 @@ class MigrationTest {
       Replica.await(
           () -> jobs.history("mail", 1).stream().anyMatch(it -> it.finishedAt().isPresent()),
           "a result");
-      assertThat(jobs.history("mail", 1).get(0).state()).isEqualTo(RunState.SUCCEEDED);
+      assertThat(jobs.history("mail", 1).getFirst().state()).isEqualTo(RunState.SUCCEEDED);
     }
   }
 

@@ -95,7 +95,7 @@ class MissingHooksTest {
       TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
       try {
         runTwoBodies();
-      } catch (RejectedException e) {
+      } catch (RejectedException _) {
         assertThat(libraries).containsExactly("spring-orm");
       }
       TransactionSynchronizationManager.unbindResource(factory);
@@ -108,7 +108,7 @@ class MissingHooksTest {
     var factory = new SqlSessionFactoryBuilder().build(new Configuration(environment));
     var scope = new TransactionTemplate(new DataSourceTransactionManager(database));
     scope.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
-    scope.executeWithoutResult(status -> {
+    scope.executeWithoutResult(_ -> {
       SqlSessionUtils.getSqlSession(factory);
       runTwoBodies();
     });

@@ -242,7 +242,7 @@ class MisuseTest {
     @Async
     public void sendAfter(Leadership leadership, CompletableFuture<Integer> receipt) {
       Await.until(() -> leadership.remaining().isZero());
-      var unused =
+      var _ =
           receipt.completeAsync(
               () -> jdbc.update("INSERT INTO entry VALUES ('receipt')"), Runnable::run);
     }

@@ -62,7 +62,7 @@ class NamedFencesTest {
   }
 
   private FileFence create(String directory, String election) {
-    String cluster = operator.coordinator().nodes().get(0).view().orElseThrow().cluster();
+    String cluster = operator.coordinator().nodes().getFirst().view().orElseThrow().cluster();
     FileFence fence = FileFence.of(root.resolve(directory));
     assertThat(fence.create(new TokenSpace(cluster, new ElectionName(election)))).isTrue();
     return fence;

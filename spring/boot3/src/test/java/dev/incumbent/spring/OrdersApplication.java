@@ -56,7 +56,7 @@ class OrdersApplication {
   public static void main(String[] args) throws Exception {
     String[] properties = List.of(args).subList(1, args.length).toArray(String[]::new);
     Replica child = Replica.start(List.of(Records.class), "child", args[0], properties);
-    child.bean(Store.class).beforeWrite = order -> sleep();
+    child.bean(Store.class).beforeWrite = _ -> sleep();
     System.in.read();
     Runtime.getRuntime().halt(0);
   }
@@ -119,7 +119,7 @@ class OrdersApplication {
 
   static class Store {
     final AtomicInteger failures = new AtomicInteger();
-    volatile Consumer<String> beforeWrite = order -> {};
+    volatile Consumer<String> beforeWrite = _ -> {};
     @Autowired JdbcTemplate jdbc;
 
     @Value("${incumbent.candidate}")
@@ -271,7 +271,7 @@ class OrdersApplication {
 
     @Bean
     static RecordFilterStrategy<String, String> keepAll() {
-      return order -> false;
+      return _ -> false;
     }
   }
 
@@ -301,7 +301,7 @@ class OrdersApplication {
 
     @DltHandler
     void onDeadLetter(String order) {
-      store.save(CurrentLeadership.find().map(it -> "dead ").orElse("unfenced ") + order);
+      store.save(CurrentLeadership.find().map(_ -> "dead ").orElse("unfenced ") + order);
     }
   }
 

@@ -58,7 +58,7 @@ class PerShardTest {
       assertThat(shardsOf(a, "b")).isEqualTo(moved);
       Await.until(() ->
           a.bean(Shards.class)
-              .ownerOf(moved.get(0))
+              .ownerOf(moved.getFirst())
               .map(ShardOwner::address)
               .equals(Optional.of("http://b")));
 
@@ -80,7 +80,7 @@ class PerShardTest {
       assertThat(shardsOf(a, "a")).containsExactly(0, 2, 3);
 
       assertThatThrownBy(
-              () -> a.bean(TransactionTemplate.class).executeWithoutResult(it -> relay.run()))
+              () -> a.bean(TransactionTemplate.class).executeWithoutResult(_ -> relay.run()))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("opened outside");
 
@@ -96,7 +96,7 @@ class PerShardTest {
     try (Replica a = start(List.of(Relay.class), "a", COUNT, "incumbent.fenced=false")) {
       Await.until(() -> a.bean(Shards.class).owned().size() == 4);
 
-      a.bean(TransactionTemplate.class).executeWithoutResult(it -> a.bean(Relay.class).run());
+      a.bean(TransactionTemplate.class).executeWithoutResult(_ -> a.bean(Relay.class).run());
 
       assertThat(shardsOf(a, "a")).containsExactly(0, 1, 2, 3);
     }

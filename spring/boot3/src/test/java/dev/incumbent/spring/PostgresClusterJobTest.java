@@ -100,7 +100,7 @@ class PostgresClusterJobTest extends ClusterJobTest {
 
     List<Instant> instants = entries().stream().map(Instant::parse).toList();
     for (int i = 0; i < instants.size(); i++) {
-      assertThat(instants.get(i)).isEqualTo(instants.get(0).plusSeconds(i));
+      assertThat(instants.get(i)).isEqualTo(instants.getFirst().plusSeconds(i));
     }
   }
 
@@ -149,7 +149,7 @@ class PostgresClusterJobTest extends ClusterJobTest {
 
       assertThat(run(replica, "required", body).attempts()).isEqualTo(2);
 
-      assertThat(rejections.get(0)).hasStackTraceContaining("StaleTokenException");
+      assertThat(rejections.getFirst()).hasStackTraceContaining("StaleTokenException");
       assertThat(entries()).containsExactly("inner", "second attempt");
     }
   }

@@ -189,12 +189,12 @@ class PostgresTest {
     caller.setPropagationBehavior(propagation.value());
     Runnable call =
         () ->
-            caller.executeWithoutResult(status -> {
+            caller.executeWithoutResult(_ -> {
               replica.bean(JdbcTemplate.class).execute("SELECT 1");
               work.run();
             });
     if (propagation == Propagation.MANDATORY) {
-      new TransactionTemplate(manager).executeWithoutResult(status -> call.run());
+      new TransactionTemplate(manager).executeWithoutResult(_ -> call.run());
     } else {
       call.run();
     }

@@ -47,7 +47,7 @@ final class Replica implements AutoCloseable {
 
   /** Starts one that consists of the given beans and configurations. */
   static Replica start(List<Class<?>> beans, String name, String url, String... properties) {
-    return start(context -> {}, beans, name, url, properties);
+    return start(_ -> {}, beans, name, url, properties);
   }
 
   /** The same, with an initializer that can add objects of the test as beans. */

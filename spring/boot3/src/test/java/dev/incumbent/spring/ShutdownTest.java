@@ -107,7 +107,7 @@ class ShutdownTest {
     try (Replica replica = start(List.of(Jobs.class), "2s", "200ms")) {
       Jobs jobs = replica.bean(Jobs.class);
       CompletableFuture<Leadership> begun = new CompletableFuture<>();
-      Future<?> unused = inBackground(() -> jobs.busy(begun, finish));
+      Future<?> _ = inBackground(() -> jobs.busy(begun, finish));
       Leadership leadership = Await.answer(begun);
 
       inBackground(replica::close).get(1, TimeUnit.MINUTES);

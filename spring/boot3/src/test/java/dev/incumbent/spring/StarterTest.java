@@ -79,7 +79,7 @@ class StarterTest {
           .lead(
               "mail",
               a.bean(LeadOptions.class),
-              leadership -> read.complete(jdbc.queryForObject("SELECT 1", Integer.class)));
+              _ -> read.complete(jdbc.queryForObject("SELECT 1", Integer.class)));
       assertThat(read).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(1);
     }
   }
@@ -221,7 +221,7 @@ class StarterTest {
     try (Replica replica = startWithPrivileges("SELECT, INSERT, UPDATE")) {
       Locks locks = replica.bean(ClusterLocks.class).builder("orders").build();
 
-      assertThat(locks.<String, Exception>call(1, Duration.ofMinutes(1), lock -> "paid"))
+      assertThat(locks.<String, Exception>call(1, Duration.ofMinutes(1), _ -> "paid"))
           .isEqualTo("paid");
     }
   }
@@ -239,7 +239,7 @@ class StarterTest {
 
       Replica.await(
           () ->
-              catchThrowable(() -> locks.call(1, Duration.ofSeconds(1), lock -> ""))
+              catchThrowable(() -> locks.call(1, Duration.ofSeconds(1), _ -> ""))
                   .getMessage()
                   .contains("Not enough rights"),
           "a timeout names the cause");
@@ -250,7 +250,7 @@ class StarterTest {
   private Replica startWithPrivileges(String privileges, String... properties) throws Exception {
     try (Replica owner = Replica.start(List.of(), "owner", database)) {
       Locks locks = owner.bean(ClusterLocks.class).builder("set-up").build();
-      locks.call(1, Duration.ofMinutes(1), lock -> "");
+      locks.call(1, Duration.ofMinutes(1), _ -> "");
       JdbcTemplate jdbc = owner.bean(JdbcTemplate.class);
       jdbc.execute("CREATE USER app PASSWORD 'secret'");
       jdbc.execute("GRANT " + privileges + " ON SCHEMA PUBLIC TO app");

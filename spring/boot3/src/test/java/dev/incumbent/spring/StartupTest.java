@@ -254,14 +254,13 @@ class StartupTest {
   static class Reporter {
     Reporter(Incumbent incumbent) {
       WorkProblem problem = new WorkProblem(WorkProblem.Kind.FAILING, "early", "it fails");
-      var unused =
-          CoordinatorWiring.of(incumbent.coordinator()).reportProblems(() -> List.of(problem));
+      var _ = CoordinatorWiring.of(incumbent.coordinator()).reportProblems(() -> List.of(problem));
     }
   }
 
   static class EarlyUser {
     EarlyUser(Incumbent incumbent) {
-      incumbent.lead("early", leadership -> RAN.add("early"));
+      incumbent.lead("early", _ -> RAN.add("early"));
     }
   }
 

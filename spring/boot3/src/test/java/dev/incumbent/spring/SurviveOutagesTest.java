@@ -33,7 +33,7 @@ class SurviveOutagesTest extends WorkTable {
   @ParameterizedTest
   @EnumSource(names = {"LEADER_ONLY", "COMPONENT"})
   void l11_theWorkContinuesAndIsReported(WorkKind kind) {
-    Replica a = start("a", kind, it -> {}, List.of(Meters.class), SURVIVE, TTL);
+    Replica a = start("a", kind, _ -> {}, List.of(Meters.class), SURVIVE, TTL);
     awaitCalls(a, 1);
     assertThat(gauge(a)).isZero();
 
@@ -56,7 +56,7 @@ class SurviveOutagesTest extends WorkTable {
 
   @Test
   void l11_aHandOverForFailuresWaitsForTheCoordinator() {
-    Replica a = start("a", it -> fail(), List.of(Rare.class), List.of(SURVIVE, TTL));
+    Replica a = start("a", _ -> fail(), List.of(Rare.class), List.of(SURVIVE, TTL));
     Await.until(() -> a.leads("work"));
     Leadership leadership = coordinator.awaitLeadership("work");
     // Any standby would replace a leader that is cut off alone.
@@ -82,11 +82,11 @@ class SurviveOutagesTest extends WorkTable {
 
   @Test
   void neitherThePropertyNorABeanAppliesToShards() {
-    Replica a = start("a", WorkKind.PER_SHARD, it -> {}, List.of(Options.class), SURVIVE, TTL);
+    Replica a = start("a", WorkKind.PER_SHARD, _ -> {}, List.of(Options.class), SURVIVE, TTL);
     Shards shards = a.bean(Shards.class);
     Await.until(() -> shards.owned().size() == 4);
 
-    var unused = coordinator.cutOff("work/shard/0");
+    var _ = coordinator.cutOff("work/shard/0");
 
     Await.until(() -> shards.owned().isEmpty());
     assertThat(warnings("fences confirm")).isEmpty();
@@ -94,11 +94,11 @@ class SurviveOutagesTest extends WorkTable {
 
   @Test
   void jobsAndLocksStartBesideThem() throws Exception {
-    Replica a = start("a", WorkKind.CLUSTER_JOB, it -> {}, List.of(Options.class), SURVIVE);
+    Replica a = start("a", WorkKind.CLUSTER_JOB, _ -> {}, List.of(Options.class), SURVIVE);
 
     awaitCalls(a, 1);
     var locks = a.bean(ClusterLocks.class).builder("orders").build();
-    assertThat(locks.<String, RuntimeException>call("key", Duration.ofMinutes(1), it -> "ran"))
+    assertThat(locks.<String, RuntimeException>call("key", Duration.ofMinutes(1), _ -> "ran"))
         .isEqualTo("ran");
   }
 
@@ -118,7 +118,7 @@ class SurviveOutagesTest extends WorkTable {
   @Test
   void soDoesAnUnfencedMethod() {
     assertThatThrownBy(
-            () -> start("a", WorkKind.LEADER_ONLY, it -> {}, List.of(Mail.class), SURVIVE))
+            () -> start("a", WorkKind.LEADER_ONLY, _ -> {}, List.of(Mail.class), SURVIVE))
         .hasStackTraceContaining("could run an @Unfenced method on two replicas");
   }
 

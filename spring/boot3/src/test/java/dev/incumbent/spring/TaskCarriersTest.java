@@ -128,7 +128,7 @@ class TaskCarriersTest extends TaskFixture {
   void s3_checksReactorWhereItPropagatesContext() throws Exception {
     start(Executing.class);
     Mono<String> write =
-        Mono.delay(Duration.ofMillis(1)).publishOn(Schedulers.boundedElastic()).map(it -> write());
+        Mono.delay(Duration.ofMillis(1)).publishOn(Schedulers.boundedElastic()).map(_ -> write());
     Hooks.enableAutomaticContextPropagation();
     try {
       assertThat(work.<String>ask(write::block)).isEqualTo("stored");
@@ -154,7 +154,7 @@ class TaskCarriersTest extends TaskFixture {
               task -> it.scheduleWithFixedDelay(task, period))) {
         var outcome = new AtomicReference<>("none");
         latest.add(outcome);
-        var unused = work.ask(() -> schedule.apply(() -> outcome.set(write())));
+        var _ = work.ask(() -> schedule.apply(() -> outcome.set(write())));
       }
     }
     // The only thread of this timer is busy until after the election.
@@ -209,7 +209,7 @@ class TaskCarriersTest extends TaskFixture {
     var attached = new CompletableFuture<Boolean>();
     var continued = new CompletableFuture<Boolean>();
     var checked = new CompletableFuture<Boolean>();
-    var unused =
+    var _ =
         work.ask(() -> work.fetch(attached))
             .thenRun(() -> assertThat(continued.complete(true) && checked.join()).isTrue());
     attached.complete(true);
@@ -224,7 +224,7 @@ class TaskCarriersTest extends TaskFixture {
   /** Whether a hand-over would wait for a task now. */
   private boolean awaitsTasks() {
     var asked = new AtomicInteger();
-    Leadership leadership = work.ask(() -> Lineage.capture().leaderships().get(0));
+    Leadership leadership = work.ask(() -> Lineage.capture().leaderships().getFirst());
     ((FencedLeadership) leadership).tasks().await(() -> -asked.incrementAndGet());
     return asked.get() > 0;
   }
@@ -263,7 +263,7 @@ class TaskCarriersTest extends TaskFixture {
 
       for (String bean : SCHEDULERS) {
         TaskScheduler timer = replica.bean(bean, TaskScheduler.class);
-        var unused = work.ask(() -> timer.schedule(task, Instant.now().plusSeconds(3_600)));
+        var _ = work.ask(() -> timer.schedule(task, Instant.now().plusSeconds(3_600)));
       }
       assertThat(awaitsTasks()).isFalse();
     } finally {
@@ -281,7 +281,7 @@ class TaskCarriersTest extends TaskFixture {
     work.lead(() -> work.async(() -> outcome.complete(write() + " " + successor.isDone())));
     coordinator
         .connect()
-        .lead("job", LeadOptions.defaults().candidate("b"), it -> successor.complete(true));
+        .lead("job", LeadOptions.defaults().candidate("b"), _ -> successor.complete(true));
     var server = replica.bean(ShutdownTest.Draining.class);
 
     var closed = CompletableFuture.runAsync(replica::close, it -> new Thread(it).start());
@@ -308,7 +308,7 @@ class TaskCarriersTest extends TaskFixture {
           Await.until(() -> !server.isRunning());
           outcome.complete(write());
         };
-    var unused = shards.call(0, () -> work.onJdkPool(task));
+    var _ = shards.call(0, () -> work.onJdkPool(task));
 
     replica.close();
 

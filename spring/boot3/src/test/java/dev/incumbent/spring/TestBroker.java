@@ -73,7 +73,7 @@ final class TestBroker implements AutoCloseable {
     assertThat(process.isAlive()).as("the broker runs").isTrue();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       return socket.isConnected();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -103,8 +103,8 @@ class TransactionAwareBeanTest {
               new DataSourceTransactionManager(new DriverManagerDataSource(url)));
       Runnable failing =
           () -> {
-            inner.executeWithoutResult(it -> write.accept("inner"));
-            other.executeWithoutResult(it -> write.accept("beside"));
+            inner.executeWithoutResult(_ -> write.accept("inner"));
+            other.executeWithoutResult(_ -> write.accept("beside"));
             write.accept("outer");
             throw new ArithmeticException();
           };

@@ -52,7 +52,7 @@ enum WorkKind {
   static class Lead {
     @Bean
     ApplicationRunner leadWork(Incumbent incumbent, LeadOptions options, Work work) {
-      return arguments -> incumbent.lead("work", options, it -> repeat(work, it));
+      return _ -> incumbent.lead("work", options, it -> repeat(work, it));
     }
   }
 
@@ -88,7 +88,7 @@ enum WorkKind {
     private void consume() {
       try {
         repeat(work, CurrentLeadership.find().orElseThrow());
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }
@@ -97,7 +97,7 @@ enum WorkKind {
     public void stop() {
       try {
         thread.join();
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

@@ -98,12 +98,12 @@ abstract class WorkTable {
 
   /** Starts a replica with one column's work, which only counts its calls. */
   Replica start(String name, WorkKind kind, String... properties) {
-    return start(name, kind, beans -> {}, List.of(), properties);
+    return start(name, kind, _ -> {}, List.of(), properties);
   }
 
   /** Starts a replica with only these beans. They can inject its {@link Work}. */
   Replica start(String name, List<Class<?>> beans, String... properties) {
-    return start(name, it -> {}, beans, List.of(properties));
+    return start(name, _ -> {}, beans, List.of(properties));
   }
 
   Replica start(

@@ -47,7 +47,7 @@ class WorkTableBriefFailureTest extends WorkTable {
 
   @Test
   void l6_handsOverWhenTheLongMethodReturnsAlsoWithoutAnotherFailure() {
-    Replica a = start("a", it -> fail(), List.of(Export.class, Rare.class), List.of());
+    Replica a = start("a", _ -> fail(), List.of(Export.class, Rare.class), List.of());
     a.bean(Work.class).awaitHang();
     Replica b = start("b", List.of(Rare.class));
     awaitStandby(a, "work");
@@ -81,7 +81,7 @@ class WorkTableBriefFailureTest extends WorkTable {
 
   @Test
   void l6_aFailedComponentThatWaitsForTheLongMethodIsReported() {
-    Replica a = start("a", WorkKind.COMPONENT, it -> {}, List.of(Export.class));
+    Replica a = start("a", WorkKind.COMPONENT, _ -> {}, List.of(Export.class));
     a.bean(Work.class).awaitHang();
 
     // What the component's watch does after five seconds.
@@ -96,7 +96,7 @@ class WorkTableBriefFailureTest extends WorkTable {
     Replica a = start("a", List.of(Export.class));
     a.bean(Work.class).awaitHang();
 
-    var unused = a.bean(CampaignSwitch.class).switchOff();
+    var _ = a.bean(CampaignSwitch.class).switchOff();
 
     assertThat(problemsAfter(Duration.ofHours(1), a)).isEmpty();
   }
@@ -105,7 +105,7 @@ class WorkTableBriefFailureTest extends WorkTable {
   @EnumSource(names = {"LEAD", "PER_SHARD", "CLUSTER_JOB"})
   void workWithItsOwnElectionResumes(WorkKind kind) {
     broken.set(true);
-    Replica a = start("a", kind, it -> fail(), List.of(OtherExport.class), THREADS);
+    Replica a = start("a", kind, _ -> fail(), List.of(OtherExport.class), THREADS);
     a.bean(Work.class).awaitHang();
     Await.until(() -> a.bean(Work.class).calls() > 0);
 
@@ -115,7 +115,7 @@ class WorkTableBriefFailureTest extends WorkTable {
   }
 
   private Replica startWithPostponedHandOver() {
-    Replica a = start("a", WorkKind.LEADER_ONLY, it -> fail(), List.of(Export.class), THREADS);
+    Replica a = start("a", WorkKind.LEADER_ONLY, _ -> fail(), List.of(Export.class), THREADS);
     a.bean(Work.class).awaitHang();
     start("b", WorkKind.LEADER_ONLY);
     awaitStandby(a, "work");

@@ -26,7 +26,7 @@ class WorkTableHealthCheckTest extends WorkTable {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CLUSTER_JOB")
   void l6_aProblemGivesTheCauseUntilTheWorkRuns(WorkKind kind) {
-    Replica a = start("a", kind, it -> {}, List.of(Broker.class), "incumbent.startup-wait=0s");
+    Replica a = start("a", kind, _ -> {}, List.of(Broker.class), "incumbent.startup-wait=0s");
     Broker broker = a.bean(Broker.class);
     ReplicaStatus status = a.bean(ReplicaStatus.class);
     Await.until(() -> broker.checks.get() > 3);
@@ -46,7 +46,7 @@ class WorkTableHealthCheckTest extends WorkTable {
 
   @Test
   void aJobRunsRegardless() {
-    Replica a = start("a", WorkKind.CLUSTER_JOB, it -> {}, List.of(Broker.class));
+    Replica a = start("a", WorkKind.CLUSTER_JOB, _ -> {}, List.of(Broker.class));
 
     awaitCalls(a, 1);
 

@@ -28,7 +28,7 @@ class WorkTableHungStartTest extends WorkTable {
   @ParameterizedTest
   @EnumSource(names = {"LEADER_ONLY", "COMPONENT"})
   void l6_aListenerThatHangsIsNamedAfterAMinute(WorkKind kind) {
-    Replica a = start("a", kind, it -> {}, List.of(Cache.class));
+    Replica a = start("a", kind, _ -> {}, List.of(Cache.class));
 
     assertSlow(a, "slow work: Cache.load() has been handling LeadershipStarted");
     awaitCalls(a, 1);
@@ -43,7 +43,7 @@ class WorkTableHungStartTest extends WorkTable {
 
   @Test
   void l6_soIsAListenerOfTheEnd() {
-    Replica a = start("a", WorkKind.LEADER_ONLY, it -> {}, List.of(Flush.class));
+    Replica a = start("a", WorkKind.LEADER_ONLY, _ -> {}, List.of(Flush.class));
     awaitCalls(a, 1);
     coordinator.revoke("work");
 

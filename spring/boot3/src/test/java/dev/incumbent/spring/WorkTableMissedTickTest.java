@@ -118,7 +118,7 @@ class WorkTableMissedTickTest extends WorkTable {
   void l12_aTickIsRecordedBeforeItStartsEvenIfTheSchedulerIsEarly() {
     CompletableFuture<Optional<Instant>> seen = new CompletableFuture<>();
     AtomicReference<Replica> reader = new AtomicReference<>();
-    Replica a = start("a", it -> seen.complete(mark(reader.get())), List.of(Cron.class), List.of());
+    Replica a = start("a", _ -> seen.complete(mark(reader.get())), List.of(Cron.class), List.of());
     reader.set(a);
     awaitElected(a);
     Replica b = startStandby("b");
@@ -176,7 +176,7 @@ class WorkTableMissedTickTest extends WorkTable {
     setClock(TICK);
     b.bean(Cron.class).tick();
     CompletableFuture<Void> free = new CompletableFuture<>();
-    var unused = b.bean(TaskScheduler.class).schedule(free::join, Instant.now());
+    var _ = b.bean(TaskScheduler.class).schedule(free::join, Instant.now());
     a.stop();
     Await.until(() -> b.leads("work"));
     Await.until(() -> view(b, "work").lastRun().orElseThrow().token().value() == 2);

@@ -40,7 +40,7 @@ class WorkTableOnlyWorkTest extends WorkTable {
 
   @Test
   void l6_soDoesAComponentOnAStandby() {
-    var unused = coordinator.connect().lead("work", it -> it.stopSignal().await());
+    var _ = coordinator.connect().lead("work", it -> it.stopSignal().await());
     var leadership = coordinator.awaitLeadership("work");
 
     start("b", WorkKind.COMPONENT);
@@ -61,7 +61,7 @@ class WorkTableOnlyWorkTest extends WorkTable {
 
   @Test
   void aFailedStartLetsTheJvmExit() {
-    assertThatThrownBy(() -> start("a", WorkKind.COMPONENT, it -> {}, List.of(Failing.class)))
+    assertThatThrownBy(() -> start("a", WorkKind.COMPONENT, _ -> {}, List.of(Failing.class)))
         .hasMessageContaining("no input");
 
     Await.until(() -> newUserThreads().isEmpty());
@@ -69,7 +69,7 @@ class WorkTableOnlyWorkTest extends WorkTable {
 
   @Test
   void leadRunnersAndLocksLetItExit() {
-    Replica a = start("a", WorkKind.LEAD, it -> {}, List.of(Runner.class));
+    Replica a = start("a", WorkKind.LEAD, _ -> {}, List.of(Runner.class));
     awaitCalls(a, 1);
 
     assertThat(newUserThreads()).isEmpty();
@@ -78,7 +78,7 @@ class WorkTableOnlyWorkTest extends WorkTable {
   @ParameterizedTest
   @EnumSource
   void l6_listenersGetAWarningUnlessAMethodOrComponentNamesAnElection(WorkKind kind) {
-    start("a", kind, it -> {}, List.of(Listener.class));
+    start("a", kind, _ -> {}, List.of(Listener.class));
 
     boolean hasEvents = kind == WorkKind.LEADER_ONLY || kind == WorkKind.COMPONENT;
     assertThat(warnings(NO_ELECTION)).hasSize(hasEvents ? 0 : 1);

@@ -98,7 +98,7 @@ class WorkTableOtherElectionTest extends WorkTable {
     Replica a = start("a", List.of(Ledger.class));
     Await.until(() -> a.leads("ledger"));
 
-    Replica b = start("b", WorkKind.LEADER_ONLY, it -> {}, List.of(Listeners.class));
+    Replica b = start("b", WorkKind.LEADER_ONLY, _ -> {}, List.of(Listeners.class));
     awaitCalls(b, 1);
 
     assertThat(warnings("")).isEmpty();

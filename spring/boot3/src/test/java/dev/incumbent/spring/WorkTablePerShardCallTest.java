@@ -37,7 +37,7 @@ class WorkTablePerShardCallTest extends WorkTable {
           if (calls) {
             beans.getBean(Tenants.class).bill();
           }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
           thrown.incrementAndGet();
         }
       };
@@ -120,7 +120,7 @@ class WorkTablePerShardCallTest extends WorkTable {
     Await.until(() ->
         jobs.history(job, number).stream().filter(it -> it.state() != RunState.RUNNING).count()
             == number);
-    return jobs.history(job, 1).get(0);
+    return jobs.history(job, 1).getFirst();
   }
 
   static class Tenants {

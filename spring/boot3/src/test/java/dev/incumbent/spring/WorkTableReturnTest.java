@@ -30,7 +30,7 @@ class WorkTableReturnTest extends WorkTable {
   void workThatReturnsByItselfLogsHowToRejoin() throws Exception {
     Incumbent incumbent = start("a", List.of()).bean(Incumbent.class);
 
-    Await.answer(incumbent.lead("blocking", leadership -> {}).finished());
+    Await.answer(incumbent.lead("blocking", _ -> {}).finished());
     Await.answer(incumbent.leadAsync("async", CompletableFuture::completedStage).finished());
 
     assertThat(lines(Level.INFO, LEFT)).hasSize(2).allMatch(it -> it.contains("again()"));
@@ -44,10 +44,10 @@ class WorkTableReturnTest extends WorkTable {
 
     Candidacy repeated =
         incumbent.lead(
-            "again", LeadOptions.defaults().again(Duration.ZERO), it -> runs.addAndGet(1));
+            "again", LeadOptions.defaults().again(Duration.ZERO), _ -> runs.addAndGet(1));
     Candidacy stopped = incumbent.lead("stopped", it -> it.stopSignal().await());
     Candidacy once =
-        incumbent.lead("once", LeadOptions.defaults().campaign(it -> it.onlyIfVacant()), it -> {});
+        incumbent.lead("once", LeadOptions.defaults().campaign(it -> it.onlyIfVacant()), _ -> {});
     Await.until(() -> runs.get() > 1 && stopped.findLeadership().isPresent());
     repeated.close();
     stopped.close();

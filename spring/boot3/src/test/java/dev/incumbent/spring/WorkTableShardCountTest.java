@@ -46,7 +46,7 @@ class WorkTableShardCountTest extends WorkTable {
     assertThat(problems(b)).isEmpty();
     assertThat(warnings("")).isEmpty();
 
-    var unused = a.bean(Shards.class).drain();
+    var _ = a.bean(Shards.class).drain();
 
     awaitProblem(a, "into 8 shards, but this member into 4");
     assertThat(problems(b)).isEmpty();

@@ -28,7 +28,7 @@ class WorkTableSharedThreadTest extends WorkTable {
   @ParameterizedTest
   @EnumSource(names = {"LEADER_ONLY", "PER_SHARD"})
   void l6_scheduledWorkIsWarnedOfAtStartup(WorkKind kind) {
-    Replica a = start("a", kind, it -> {}, List.of(Export.class));
+    Replica a = start("a", kind, _ -> {}, List.of(Export.class));
 
     assertThat(warnings(SHARED))
         .singleElement()
@@ -40,20 +40,20 @@ class WorkTableSharedThreadTest extends WorkTable {
   @ParameterizedTest
   @EnumSource(names = {"LEAD", "COMPONENT", "CLUSTER_JOB"})
   void otherWorkHasItsOwnThread(WorkKind kind) {
-    assertRunsBesideTheExport(start("a", kind, it -> {}, List.of(Export.class)));
+    assertRunsBesideTheExport(start("a", kind, _ -> {}, List.of(Export.class)));
   }
 
   @Test
   void theAdvisedSizeIsEnough() {
     String size = "spring.task.scheduling.pool.size=2";
     assertRunsBesideTheExport(
-        start("a", WorkKind.LEADER_ONLY, it -> {}, List.of(Export.class), size));
+        start("a", WorkKind.LEADER_ONLY, _ -> {}, List.of(Export.class), size));
   }
 
   @Test
   void aSchedulerOfItsOwnIsEnough() {
     List<Class<?>> beans = List.of(QualifiedExport.class, TwoSchedulers.class);
-    assertRunsBesideTheExport(start("a", WorkKind.LEADER_ONLY, it -> {}, beans));
+    assertRunsBesideTheExport(start("a", WorkKind.LEADER_ONLY, _ -> {}, beans));
   }
 
   private void assertRunsBesideTheExport(Replica replica) {
@@ -65,14 +65,14 @@ class WorkTableSharedThreadTest extends WorkTable {
   @Test
   void theApplicationsOwnSchedulerCountsAndNotTheProperty() {
     List<Class<?>> beans = List.of(Export.class, OwnExecutor.class);
-    start("a", WorkKind.LEADER_ONLY, it -> {}, beans, "spring.task.scheduling.pool.size=4");
+    start("a", WorkKind.LEADER_ONLY, _ -> {}, beans, "spring.task.scheduling.pool.size=4");
 
     assertThat(warnings(SHARED)).hasSize(1);
   }
 
   @Test
   void theSchedulerForVirtualThreadsSharesOneForFixedDelays() {
-    start("a", WorkKind.LEADER_ONLY, it -> {}, List.of(Export.class, ThreadPerTask.class));
+    start("a", WorkKind.LEADER_ONLY, _ -> {}, List.of(Export.class, ThreadPerTask.class));
 
     assertThat(warnings(SHARED)).singleElement().asString().contains("ThreadPoolTaskScheduler");
   }

@@ -90,11 +90,11 @@ class WorkTableStartupLoopTest extends WorkTable {
           // The lock follows the leadership, and so reads its signal.
           NamedLock lock = it.getBean(ClusterLocks.class).builder("lock").buildNamed();
           LockBody<Boolean, RuntimeException> locked =
-              held -> {
+              _ -> {
                 revokeUnseen(it);
                 return true;
               };
-          var unused = catchThrowable(() -> lock.call(Duration.ofMinutes(1), locked));
+          var _ = catchThrowable(() -> lock.call(Duration.ofMinutes(1), locked));
         };
     Replica a = start("a", body, List.of(Runner.class), List.of());
 
@@ -106,7 +106,7 @@ class WorkTableStartupLoopTest extends WorkTable {
   @Test
   void aRunnerThatThrowsBeforeTheStopSignalFailsTheStart() {
     Consumer<BeanFactory> body =
-        it -> {
+        _ -> {
           throw new IllegalStateException("the disk is full");
         };
 
@@ -131,7 +131,7 @@ class WorkTableStartupLoopTest extends WorkTable {
     String election = kind == WorkKind.PER_SHARD ? "work/shard/0" : "work";
     AtomicInteger loops = new AtomicInteger();
     Consumer<BeanFactory> loop =
-        it -> {
+        _ -> {
           if (CurrentLeadership.find().orElseThrow().election().value().equals(election)) {
             loops.incrementAndGet();
             awaitStopSignal();

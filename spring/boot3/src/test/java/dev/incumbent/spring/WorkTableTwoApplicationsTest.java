@@ -88,7 +88,7 @@ class WorkTableTwoApplicationsTest extends WorkTable {
 
   @Test
   void theApplicationsOwnMetadataIsKept() {
-    Replica a = start("a", WorkKind.LEADER_ONLY, it -> {}, List.of(Address.class), ORDERS);
+    Replica a = start("a", WorkKind.LEADER_ONLY, _ -> {}, List.of(Address.class), ORDERS);
     awaitCalls(a, 1);
     a.bean(LeaderElections.class).watch().check();
 
@@ -100,7 +100,7 @@ class WorkTableTwoApplicationsTest extends WorkTable {
   void anErrorIsPublishedBeforeTheName() {
     AtomicBoolean broken = new AtomicBoolean();
     Consumer<BeanFactory> body =
-        it -> {
+        _ -> {
           if (broken.get()) {
             throw new IllegalStateException();
           }

@@ -66,7 +66,7 @@ public class ClusterJobAutoConfiguration {
     }
     int poolSize =
         sizes
-            .getIfAvailable(() -> pool -> OptionalInt.empty())
+            .getIfAvailable(() -> _ -> OptionalInt.empty())
             .of(fenced.unfenced())
             .orElse(Integer.MAX_VALUE);
     int added = setup.stream().mapToInt(DatabaseSetup::addedConnections).sum();

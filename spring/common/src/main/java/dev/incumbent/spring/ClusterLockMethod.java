@@ -173,7 +173,7 @@ final class ClusterLockMethod {
     }
     if (key.isEmpty()) {
       NamedLock named = builder.buildNamed();
-      return (arguments, body) -> named.call(wait, body);
+      return (_, body) -> named.call(wait, body);
     }
     Locks group = builder.build();
     return (arguments, body) -> group.callAll(keys(key.get(), arguments, group), wait, body);

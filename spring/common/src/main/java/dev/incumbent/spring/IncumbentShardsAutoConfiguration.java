@@ -321,7 +321,7 @@ public class IncumbentShardsAutoConfiguration {
             && endNanos - System.nanoTime() > 0) {
           Thread.sleep(10);
         }
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

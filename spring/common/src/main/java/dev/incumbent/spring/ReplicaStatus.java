@@ -165,9 +165,9 @@ public final class ReplicaStatus {
       CompletableFuture<Read<Optional<Listed>>> answer, long waitNanos) {
     try {
       return answer.get(Math.max(0, waitNanos), TimeUnit.NANOSECONDS).value();
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       return Optional.empty();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return Optional.empty();
     }

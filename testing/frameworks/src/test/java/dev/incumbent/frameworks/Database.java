@@ -35,7 +35,7 @@ record Database(String url) {
   }
 
   long count(String from) throws SQLException {
-    return Long.parseLong(query("SELECT count(*) FROM " + from).get(0));
+    return Long.parseLong(query("SELECT count(*) FROM " + from).getFirst());
   }
 
   void awaitNewRow(String table) throws SQLException {
@@ -52,7 +52,7 @@ record Database(String url) {
   private String awaitValue(String sql) {
     List<String> values = new ArrayList<>();
     Await.until("there is a result of " + sql, () -> values.addAll(query(sql)));
-    return values.get(0);
+    return values.getFirst();
   }
 
   /** Makes writes to the table wait, and allows reads. */

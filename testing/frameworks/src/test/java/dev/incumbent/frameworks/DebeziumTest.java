@@ -171,7 +171,7 @@ final class DebeziumTest {
   }
 
   private static String order() throws SQLException {
-    return database.query("INSERT INTO orders (item) VALUES ('tea') RETURNING id").get(0);
+    return database.query("INSERT INTO orders (item) VALUES ('tea') RETURNING id").getFirst();
   }
 
   /** Returns the replicas that have stored the order, once there is one. */
@@ -189,6 +189,6 @@ final class DebeziumTest {
   }
 
   private static long token() throws SQLException {
-    return Long.parseLong(database.query("SELECT max(token) FROM incumbent_fence").get(0));
+    return Long.parseLong(database.query("SELECT max(token) FROM incumbent_fence").getFirst());
   }
 }

@@ -228,9 +228,7 @@ abstract class FrameworkContract {
             .toList();
     assertThat(seconds)
         .containsExactlyElementsOf(
-            LongStream.rangeClosed(seconds.get(0), seconds.get(seconds.size() - 1))
-                .boxed()
-                .toList());
+            LongStream.rangeClosed(seconds.getFirst(), seconds.getLast()).boxed().toList());
   }
 
   private record PausedWrite(Replica replica, String transaction) {}

@@ -202,7 +202,7 @@ final class KubernetesGuideTest {
 
   /** Does what {@code incumbent fence move} does. */
   private void moveFence(PostgresServer server) throws Exception {
-    var node = connect("shop").coordinator().nodes().get(0).view().orElseThrow();
+    var node = connect("shop").coordinator().nodes().getFirst().view().orElseThrow();
     FenceSettings settings = FenceSettings.of(Map.of()).with(FenceSettings.SCOPE, ELECTION.value());
     try (ManagedFence fence = Fences.open(server.url(), settings)) {
       fence.move(
@@ -219,7 +219,7 @@ final class KubernetesGuideTest {
   /** Starts a pod of the Deployment, and waits for its readiness probe. */
   private Replica start(String name, Path jar, Map<String, String> changes) throws Exception {
     PodSpec spec = namespace.createPod("shop", name).getSpec();
-    var container = spec.getContainers().get(0);
+    var container = spec.getContainers().getFirst();
     Map<String, String> environment = new HashMap<>();
     container
         .getEnv()

@@ -19,7 +19,7 @@ final class QuarkusTest extends FrameworkContract {
     database.query("INSERT INTO account (id, balance) VALUES (1, 0) RETURNING id");
 
     List<CompletableFuture<Boolean>> deposits =
-        IntStream.range(0, 60).mapToObj(i -> replica.post("/accounts/1/deposits/1")).toList();
+        IntStream.range(0, 60).mapToObj(_ -> replica.post("/accounts/1/deposits/1")).toList();
 
     assertThat(deposits).map(CompletableFuture::join).containsOnly(true);
     assertThat(database.query("SELECT balance FROM account")).containsExactly("60");

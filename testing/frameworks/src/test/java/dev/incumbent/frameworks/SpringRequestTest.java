@@ -83,7 +83,7 @@ final class SpringRequestTest {
             locks.call(
                 key,
                 LockWorkload.WAIT,
-                lock -> {
+                _ -> {
                   LockRequests.increment(database, 0);
                   return key;
                 }));

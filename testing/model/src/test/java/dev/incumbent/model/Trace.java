@@ -97,7 +97,7 @@ final class Trace {
     Decl[] rest = declarations.subList(1, declarations.size()).toArray(new Decl[0]);
     return predicate
         .call(predicate.params().toArray(new Expr[0]))
-        .comprehensionOver(declarations.get(0), rest);
+        .comprehensionOver(declarations.getFirst(), rest);
   }
 
   private String changes(int state) {

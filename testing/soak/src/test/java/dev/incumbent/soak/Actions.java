@@ -44,7 +44,7 @@ final class Actions {
   /** Hands over to the first standby, and waits until the former leader has rejoined. */
   static void handOver(Coordinator client, String election, int candidates) throws Exception {
     ElectionView before = awaitCandidates(client, election, candidates);
-    CandidateName successor = before.queue().get(0).candidate();
+    CandidateName successor = before.queue().getFirst().candidate();
     Await.answer(client.elections().requestHandover(before.election(), successor));
     long token = before.holder().orElseThrow().token().value();
     Await.until(
@@ -88,7 +88,7 @@ final class Actions {
           try {
             HttpResponse<String> page = get(port, path);
             return page.statusCode() == 200 && page.body().contains(text);
-          } catch (IOException notListeningYet) {
+          } catch (IOException _) {
             return false;
           }
         });

@@ -79,7 +79,7 @@ final class AgentSoakTest {
       soak.repeat(
           "hand-overs and runs",
           9,
-          number -> {
+          _ -> {
             runJobs(jobs, () -> Actions.handOver(client, "shared", workers.size()));
             campaignOnce(agent, client, "order");
           });

@@ -65,17 +65,17 @@ final class Growth {
   }
 
   private Optional<Bound> bound(Measure measure) {
-    return bounds.stream().filter(it -> it.allows(measure, points.get(0), last())).findFirst();
+    return bounds.stream().filter(it -> it.allows(measure, points.getFirst(), last())).findFirst();
   }
 
   private Point last() {
-    return points.get(points.size() - 1);
+    return points.getLast();
   }
 
   /** The slopes from the first point to the last. Lists only the classes that rose at first. */
   String table() {
     StringBuilder table = new StringBuilder(row("measure", "per hour", "per cycle", "points"));
-    Point first = points.get(0);
+    Point first = points.getFirst();
     double hours = last().elapsed().minus(first.elapsed()).toMillis() / 3_600_000.0;
     long cycles = last().cycles() - first.cycles();
     for (Measure measure : measures()) {

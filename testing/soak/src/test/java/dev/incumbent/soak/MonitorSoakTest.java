@@ -50,7 +50,7 @@ final class MonitorSoakTest {
         Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(database.source())).build()) {
       soak.measure(database::read);
       incumbent.lead("service", it -> it.stopSignal().await());
-      jobs.schedule(JobDefinition.onRequest("report"), run -> {});
+      jobs.schedule(JobDefinition.onRequest("report"), _ -> {});
       String options = " --interval 500ms --coordinator " + database.url() + " --http 127.0.0.1:";
       exporter = soak.incumbent("exporter", "exporter" + options + exporterPort);
       dashboard = soak.incumbent("dashboard", "ui" + options + dashboardPort);
@@ -61,7 +61,7 @@ final class MonitorSoakTest {
       Soak.Cycle election =
           number -> {
             String name = "order-" + number;
-            Actions.leadAndDelete(client, name, it -> awaitShown(name));
+            Actions.leadAndDelete(client, name, _ -> awaitShown(name));
           };
       soak.allow(Database.deletedElections(2));
       soak.allow(REMOVED);
@@ -71,7 +71,7 @@ final class MonitorSoakTest {
           number -> {
             String job = "export-" + number;
             CountDownLatch hasRun = new CountDownLatch(1);
-            jobs.schedule(JobDefinition.onRequest(job), run -> hasRun.countDown());
+            jobs.schedule(JobDefinition.onRequest(job), _ -> hasRun.countDown());
             Await.until(job + " accepts a request", () -> jobs.runNow(job));
             Await.until(hasRun);
             election.run(number);

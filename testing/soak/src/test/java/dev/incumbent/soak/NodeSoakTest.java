@@ -83,7 +83,7 @@ final class NodeSoakTest {
     for (int session = 0; session < SESSIONS_PER_PURGE; session++) {
       try (Coordinator visitor = connect()) {
         Actions.leadAndDelete(
-            visitor, "order-" + purge + "-" + session, it -> awaitPages("/metrics"));
+            visitor, "order-" + purge + "-" + session, _ -> awaitPages("/metrics"));
       }
     }
     while (views(client).stream().anyMatch(it -> it.snapshotIndex() <= applied)) {

@@ -38,7 +38,7 @@ final class ProbeTest {
     try (Soak soak = new Soak("leaky")) {
       Subject leaky = soak.program("leaky", Leaky.class);
 
-      soak.repeat("cycles", 4, number -> leaky.ask("leak"));
+      soak.repeat("cycles", 4, _ -> leaky.ask("leak"));
 
       assertThat(soak.leaks())
           .contains(

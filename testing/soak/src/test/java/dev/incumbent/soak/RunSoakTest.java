@@ -46,7 +46,7 @@ final class RunSoakTest {
       soak.repeat(
           "hand-overs and runs",
           10,
-          number -> {
+          _ -> {
             long before = Files.size(runs);
             Actions.handOver(client, "service", 2);
             for (int port : ports) {

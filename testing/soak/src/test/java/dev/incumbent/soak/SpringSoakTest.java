@@ -29,7 +29,7 @@ final class SpringSoakTest {
       soak.repeat(
           "jobs, locks and shards",
           8,
-          number -> request("move shards", "work"),
+          _ -> request("move shards", "work"),
           Bound.perCycle(2_000, "shop: log bytes", "logs each leadership and run"));
 
       soak.assertNoGrowth();
@@ -46,7 +46,7 @@ final class SpringSoakTest {
       soak.repeat(
           "restarts",
           5,
-          number -> request("new context", "work", "stop and start", "work"),
+          _ -> request("new context", "work", "stop and start", "work"),
           Bound.perCycle(30_000, "shop: log bytes", "logs each start and stop"));
 
       soak.assertNoGrowth();

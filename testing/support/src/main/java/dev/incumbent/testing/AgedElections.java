@@ -62,7 +62,7 @@ public final class AgedElections {
 
   /** Prints the size of a record, for a store that keeps no log. {@code bytes} adds up all. */
   public static void printSize(String store, String uri, Callable<Long> bytes) throws Exception {
-    print(store, uri, elections -> bytes.call() / COUNT);
+    print(store, uri, _ -> bytes.call() / COUNT);
   }
 
   /** Adds up the matching files below a directory, without the zeros that they preallocate. */

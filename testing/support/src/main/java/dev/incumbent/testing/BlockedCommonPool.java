@@ -164,8 +164,8 @@ public final class BlockedCommonPool {
   static final class ElectionScenario implements Scenario {
     @Override
     public void run(List<String> arguments) throws Exception {
-      try (Coordinator first = Leading.connect(arguments.get(0), Duration.ofSeconds(15));
-          Coordinator second = Leading.connect(arguments.get(0), Duration.ofSeconds(15))) {
+      try (Coordinator first = Leading.connect(arguments.getFirst(), Duration.ofSeconds(15));
+          Coordinator second = Leading.connect(arguments.getFirst(), Duration.ofSeconds(15))) {
         elect(first, second);
       }
     }

@@ -47,7 +47,7 @@ public final class EtcdServer implements StoreServer {
   }
 
   public static EtcdServer begin(Setup setup) throws Exception {
-    return cluster(1, setup).get(0);
+    return cluster(1, setup).getFirst();
   }
 
   /** Starts a cluster and waits until every member is healthy. */

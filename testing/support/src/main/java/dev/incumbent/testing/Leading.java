@@ -48,7 +48,7 @@ public final class Leading {
 
   /** Campaigns, and returns the first leadership. */
   public static CompletableFuture<Leadership> lead(Coordinator coordinator, String candidate) {
-    return lead(coordinator, candidate, leadership -> {});
+    return lead(coordinator, candidate, _ -> {});
   }
 
   /** Also calls {@code started} at the start of each leadership. */
@@ -107,7 +107,7 @@ public final class Leading {
         if (holds.call()) {
           return;
         }
-      } catch (UnavailableException e) {
+      } catch (UnavailableException _) {
         // Retried.
       } catch (ExecutionException e) {
         if (!(e.getCause() instanceof UnavailableException)) {

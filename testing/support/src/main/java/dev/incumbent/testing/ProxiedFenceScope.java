@@ -80,10 +80,9 @@ public abstract class ProxiedFenceScope implements AutoCloseable {
           proxy.fallSilent();
           return proxy::mend;
         })
-        .endsStaleLeaderships((leader, effect, callback) -> write(leader, effect))
+        .endsStaleLeaderships((leader, effect, _) -> write(leader, effect))
         .endsLeadershipsOnlyByItsOwnCheck()
-        .writesLastCheckpoints(
-            (leader, effect, callback) -> write(WriterIdentity.of(leader), effect))
+        .writesLastCheckpoints((leader, effect, _) -> write(WriterIdentity.of(leader), effect))
         .waitsForSlowWrites((claim, effect) -> {
           proxy.delayBy(Duration.ofMillis(100));
           write(claim, effect);

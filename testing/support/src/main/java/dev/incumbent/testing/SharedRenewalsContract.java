@@ -151,7 +151,7 @@ public abstract class SharedRenewalsContract {
       leaders.add(Leading.within(lead(holder, new ElectionName("idle-" + i), "holder")));
     }
     var overlaps = leaders.stream().map(it -> overlapWith(it, standby)).toList();
-    awaitQuiescentTtl(leaders.get(leaders.size() - 1));
+    awaitQuiescentTtl(leaders.getLast());
     assertThat(leaders).allMatch(it -> !it.remaining().isZero());
     assertThat(overlaps).noneMatch(CompletableFuture::isDone);
 

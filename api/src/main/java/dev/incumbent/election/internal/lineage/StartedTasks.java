@@ -136,7 +136,7 @@ public final class StartedTasks {
     while (isBusy() && nanosLeft.getAsLong() > 0) {
       try {
         pause(Math.min(nanosLeft.getAsLong(), POLL_NANOS));
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         wasInterrupted = true;
       }
     }

@@ -63,7 +63,7 @@ record NamedFences(
       throw new IllegalArgumentException(
           "the agent has no database for jobs: start it with --fence NAME=JDBC_URL, without a scope");
     }
-    String name = named.orElse(all.size() == 1 ? all.get(0) : "");
+    String name = named.orElse(all.size() == 1 ? all.getFirst() : "");
     if (!all.contains(name)) {
       throw new IllegalArgumentException("database is missing or unknown: expected one of " + all);
     }

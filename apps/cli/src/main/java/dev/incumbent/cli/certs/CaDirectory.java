@@ -90,12 +90,13 @@ final class CaDirectory implements AutoCloseable {
       return Optional.empty();
     }
     PemBundle node = parse(nodeFile());
-    if (node.keys().size() != 1 || !issuedTo(NODE).contains(node.certificates().get(0))) {
+    if (node.keys().size() != 1 || !issuedTo(NODE).contains(node.certificates().getFirst())) {
       throw CommandFailedException.badInput(
           "'%s' is not a node credential of the CA '%s'. Put the cluster's node.pem there"
               .formatted(nodeFile(), file));
     }
-    return Optional.of(new KeyedCertificate(node.keys().get(0), node.certificates().get(0)));
+    return Optional.of(
+        new KeyedCertificate(node.keys().getFirst(), node.certificates().getFirst()));
   }
 
   KeyedCertificate node() {

@@ -167,7 +167,7 @@ public final class CertsIssueCommand implements Callable<Integer> {
         throw CommandFailedException.badInput(
             "'" + file + "' already exists. Choose another file, or pass --force to replace it");
       }
-      if (!Principal.of(CaDirectory.parse(file).certificates().get(0)).name().equals(name)) {
+      if (!Principal.of(CaDirectory.parse(file).certificates().getFirst()).name().equals(name)) {
         throw CommandFailedException.badInput(
             "'%s' is not a credential of '%s'. Choose another file".formatted(file, name));
       }
@@ -193,12 +193,12 @@ public final class CertsIssueCommand implements Callable<Integer> {
 
   private X509Certificate newest(CaDirectory directory) {
     List<X509Certificate> issued = directory.issuedTo(name);
-    if (issued.isEmpty() || directory.authority().isRevoked(issued.get(issued.size() - 1))) {
+    if (issued.isEmpty() || directory.authority().isRevoked(issued.getLast())) {
       throw CommandFailedException.badInput(
           "'%s' is unknown to this CA, or revoked. Give its permissions instead of --renew"
               .formatted(name));
     }
-    return issued.get(issued.size() - 1);
+    return issued.getLast();
   }
 
   private int deliver(String pem, CertificateSummary summary, String retire) {

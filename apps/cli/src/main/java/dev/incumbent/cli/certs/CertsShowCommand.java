@@ -28,7 +28,7 @@ public final class CertsShowCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    X509Certificate first = CaDirectory.parse(file).certificates().get(0);
+    X509Certificate first = CaDirectory.parse(file).certificates().getFirst();
     if (first.getBasicConstraints() < 0) {
       CertificateSummary summary = CertificateSummary.of(first);
       options.output().answer(summary::text, summary::json);

@@ -105,7 +105,7 @@ final class KeyFiles {
   private static void syncDirectory(Path file) {
     try (FileChannel directory = FileChannel.open(directoryOf(file))) {
       directory.force(true);
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Not every file system can sync a directory, and the file is already in place.
     }
   }

@@ -56,7 +56,7 @@ record CommandLineGameDayRunner(GlobalOptions options) implements GameDayRunner 
       return MemberCommand.raftAddresses(options);
     } catch (IncumbentException e) {
       throw new GameDayRefusedException("cannot list the Raft addresses: " + e.getMessage());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new GameDayRefusedException("interrupted while listing the Raft addresses");
     }

@@ -59,7 +59,7 @@ public final class DeleteElectionCommand implements Runnable {
     long mostMillis = options.givenTimeout().orElse(LONGEST_WATCH).toMillis();
     try {
       TimeUnit.MILLISECONDS.sleep(Math.min(leftMillis + 1, mostMillis));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

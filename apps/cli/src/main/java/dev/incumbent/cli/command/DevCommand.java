@@ -164,7 +164,7 @@ public final class DevCommand implements Runnable {
         output.note("ready; press Ctrl-C to stop");
         keep(cluster);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -93,10 +93,10 @@ public final class FencePutCommand implements Callable<Integer> {
     ContentWrite write = write(options.surroundings().environment());
     if (isCommand) {
       write.fromCommand(source, options);
-    } else if (source.get(0).equals("-")) {
+    } else if (source.getFirst().equals("-")) {
       write.fromStdin(options);
     } else {
-      write.fromFile(source.get(0), options);
+      write.fromFile(source.getFirst(), options);
     }
     return ExitCode.DONE;
   }

@@ -76,7 +76,7 @@ public final class HandoverCommand implements Runnable {
                 + now.token());
       }
       options.output().answer(() -> now.candidate() + " " + now.token(), () -> object(asked, now));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

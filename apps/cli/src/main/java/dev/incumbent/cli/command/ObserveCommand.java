@@ -65,7 +65,7 @@ public final class ObserveCommand implements Runnable {
       } finally {
         observation.close();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -55,7 +55,7 @@ public final class PauseCommand implements Runnable {
                       + "' is paused"
                       + ended.map(token -> ", and token " + token + " is revoked").orElse(""),
               () -> object(ended));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

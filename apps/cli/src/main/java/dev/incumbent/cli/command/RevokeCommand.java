@@ -64,7 +64,7 @@ public final class RevokeCommand implements Runnable {
             "the revocation of token " + token, timeout.orElse(Duration.ZERO));
       }
       options.output().answer(() -> "token " + token + " is revoked", () -> object(name, revoked));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -81,7 +81,7 @@ public final class ShowCommand implements Runnable {
                   coordinator, ElectionKind.slotPrefix(it.group()), freshness, output)
                   .stream())
           .forEach(page -> known.addAll(page.value().elections()));
-      ElectionHealth it = database.judge(known).get(0);
+      ElectionHealth it = database.judge(known).getFirst();
       output.answer(() -> HealthOutput.full(it), () -> HealthOutput.json(it, read));
       if (!coordinator.capabilities().suspects()
           && it.view()
@@ -114,7 +114,7 @@ public final class ShowCommand implements Runnable {
     group.ifPresent(it ->
         options
             .output()
-            .answer(() -> LockOutput.full(it), () -> LockOutput.json(it, pages.get(0))));
+            .answer(() -> LockOutput.full(it), () -> LockOutput.json(it, pages.getFirst())));
     return group.isPresent();
   }
 

@@ -60,7 +60,7 @@ public final class WaitCommand implements Runnable {
       options
           .output()
           .answer(() -> found.candidate() + " " + found.token(), () -> object(name, listed));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -120,7 +120,7 @@ public final class WaitCommand implements Runnable {
             .elections()
             .find(name, Freshness.STALE)
             .thenApply(Read::value)
-            .exceptionally(failure -> Optional.empty()));
+            .exceptionally(_ -> Optional.empty()));
   }
 
   private static JsonObject object(ElectionName election, Elections.Listed listed) {

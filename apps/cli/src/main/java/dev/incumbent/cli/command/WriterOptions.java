@@ -114,7 +114,7 @@ final class WriterOptions {
       if (number >= min && number <= max) {
         return number;
       }
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       // Reported below, with the allowed range.
     }
     throw CommandFailedException.badInput(what + " '" + text + "' is invalid" + allowed);

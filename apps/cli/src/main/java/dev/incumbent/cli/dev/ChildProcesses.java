@@ -51,7 +51,7 @@ public final class ChildProcesses implements AutoCloseable {
 
   /** Appends each child's stderr to a file named after it in {@code directory}. */
   public ChildProcesses(Path directory) {
-    this(directory, child -> {});
+    this(directory, _ -> {});
   }
 
   /**
@@ -150,7 +150,7 @@ public final class ChildProcesses implements AutoCloseable {
     Path log = log(name);
     try {
       List<String> lines = Files.readAllLines(log);
-      return lines.isEmpty() ? "see " + log : lines.get(lines.size() - 1);
+      return lines.isEmpty() ? "see " + log : lines.getLast();
     } catch (IOException e) {
       return log + " cannot be read: " + e;
     }
@@ -167,7 +167,7 @@ public final class ChildProcesses implements AutoCloseable {
       for (ChildProcess child : alive) {
         var _ = child.awaitEnd(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     watchdog.close();

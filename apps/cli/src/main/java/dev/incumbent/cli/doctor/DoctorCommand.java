@@ -102,7 +102,7 @@ public final class DoctorCommand implements Callable<Integer> {
       throw e.getCause() instanceof RuntimeException known
           ? known
           : new CompletionException(e.getCause());
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       Map<Check, Finding> partial = new HashMap<>(findings);
       String detail = "the check did not end within " + limit.toSeconds() + " s";
       Stream.of(Check.values())

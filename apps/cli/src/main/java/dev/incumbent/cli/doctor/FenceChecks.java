@@ -51,7 +51,7 @@ final class FenceChecks {
               () -> judgePgpool(location.databaseWithSimpleQueries(options))));
     } catch (InterruptedException e) {
       throw e;
-    } catch (Exception e) {
+    } catch (Exception _) {
       // Only Pgpool-II knows the command, and the other checks report an unreachable server.
       return Optional.empty();
     }

@@ -82,7 +82,7 @@ final class ProbeElection {
       var _ =
           candidacy
               .finished()
-              .whenComplete((reason, thrown) -> {
+              .whenComplete((_, thrown) -> {
                 won.completeExceptionally(thrown == null ? stopped("it ended early") : thrown);
                 granted.countDown();
               });
@@ -126,7 +126,7 @@ final class ProbeElection {
   private Won measure(Leadership leadership, Instant start) throws InterruptedException {
     Instant now = Instant.now();
     Optional<Instant> grant = holder().map(it -> Instant.ofEpochMilli(it.grantedAtMillis()));
-    List<Duration> reads = timed(i -> coordinator.elections().find(NAME, Freshness.LINEARIZABLE));
+    List<Duration> reads = timed(_ -> coordinator.elections().find(NAME, Freshness.LINEARIZABLE));
     List<Duration> changes =
         timed(i -> coordinator.elections().recordRun(leadership, now.plusMillis(i)));
     return new Won(reads, changes, grant.map(at -> TimingChecks.offset(start, at, now)));
@@ -169,7 +169,7 @@ final class ProbeElection {
   void delete() throws InterruptedException {
     try {
       Duration _ = repeat(() -> coordinator.elections().remove(NAME));
-    } catch (CompletionException e) {
+    } catch (CompletionException _) {
       // The next probe reuses and deletes it.
     }
   }

@@ -194,7 +194,7 @@ public final class FenceLocation {
       return task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof Exception cause ? cause : e;
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       String message =
           "%s did not respond within %s ms: check the store, or repeat the command with a longer"
               + " --timeout";

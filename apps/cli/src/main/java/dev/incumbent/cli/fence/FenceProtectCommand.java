@@ -171,7 +171,7 @@ public final class FenceProtectCommand implements Callable<Integer> {
     }
     return operations.isEmpty()
         ? protection
-        : protection.operations(operations.get(0), operations.toArray(Operation[]::new));
+        : protection.operations(operations.getFirst(), operations.toArray(Operation[]::new));
   }
 
   /** The trigger compares scopes, so it would admit the leader of the scope's real election. */

@@ -33,7 +33,7 @@ final class FenceSpaces {
       String id =
           ClusterId.find(coordinator)
               .or(() ->
-                  read.handle((answer, thrown) -> thrown == null).join()
+                  read.handle((_, thrown) -> thrown == null).join()
                       ? ClusterId.find(coordinator)
                       : Optional.empty())
               .orElseThrow(() -> noClusterId(read, option));
@@ -45,7 +45,7 @@ final class FenceSpaces {
 
   /** The read that accompanied the request for the id shows why that failed. */
   private static IncumbentException noClusterId(CompletableFuture<?> read, String option) {
-    Throwable failure = read.handle((answer, thrown) -> thrown).join();
+    Throwable failure = read.handle((_, thrown) -> thrown).join();
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof RejectedException rejected) {
       return rejected;

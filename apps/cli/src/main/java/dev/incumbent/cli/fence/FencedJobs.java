@@ -80,7 +80,7 @@ public final class FencedJobs {
             && 10 * row.getLong(1) >= 9 * row.getLong(2)
             && 10L * runs >= row.getLong(2);
       }
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return false; // The jobs' poll reports a database that is unavailable.
     }
   }

@@ -49,11 +49,12 @@ final class ProducerOutput extends InputStream {
     try {
       int code = producer.waitFor();
       if (code != 0) {
-        throw new IOException("'" + command.get(0) + "' exited with " + code);
+        throw new IOException("'" + command.getFirst() + "' exited with " + code);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting for '" + command.get(0) + "'");
+      throw new InterruptedIOException(
+          "interrupted while waiting for '" + command.getFirst() + "'");
     }
   }
 

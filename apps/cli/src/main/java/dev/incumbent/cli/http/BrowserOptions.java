@@ -42,7 +42,7 @@ public final class BrowserOptions {
     public String convert(String value) {
       try {
         return Address.parse(value + ":1").host();
-      } catch (IllegalArgumentException e) {
+      } catch (IllegalArgumentException _) {
         throw new TypeConversionException(
             "'" + value + "' is not a host name: expected one without a scheme, port or wildcard");
       }

@@ -66,7 +66,7 @@ public final class BrowserSite implements AutoCloseable {
     headers.set("Referrer-Policy", "no-referrer");
     headers.set("X-Content-Type-Options", "nosniff");
     List<String> named = exchange.getRequestHeaders().getOrDefault("Host", List.of());
-    if (named.size() != 1 || !isAllowed(named.get(0))) {
+    if (named.size() != 1 || !isAllowed(named.getFirst())) {
       return HttpPage.line(
           FORBIDDEN,
           "this host name is not allowed. Use an IP address, or start the server with --allow-host NAME");

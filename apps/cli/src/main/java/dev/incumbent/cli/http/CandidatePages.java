@@ -140,9 +140,9 @@ final class CandidatePages implements Coordinator {
           .get(MAX_LOOKUP_MILLIS, TimeUnit.MILLISECONDS)
           .value()
           .flatMap(it -> it.view().holder());
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       return Optional.empty();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return Optional.empty();
     }

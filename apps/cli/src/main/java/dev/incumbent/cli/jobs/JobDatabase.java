@@ -145,7 +145,7 @@ public final class JobDatabase {
       return judged;
     }
     try {
-      return report.withJobs(read(JobStore::list), Instant.now(), name -> false);
+      return report.withJobs(read(JobStore::list), Instant.now(), _ -> false);
     } catch (CompletionException e) {
       if (!source.get().isDefault() || !isMissing(e)) {
         Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -172,7 +172,7 @@ public final class JobDatabase {
       return read(JobStore::list).stream()
           .filter(it -> it.name().equals(job) && it.paused())
           .findAny()
-          .map(it -> "job '" + job + "' is still paused" + remedy);
+          .map(_ -> "job '" + job + "' is still paused" + remedy);
     } catch (CompletionException e) {
       return Optional.of(unknown + (isMissing(e) ? " with --url" : ""));
     }

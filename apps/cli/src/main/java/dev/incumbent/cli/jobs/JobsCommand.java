@@ -89,7 +89,7 @@ public final class JobsCommand {
                     .filter(it -> it.view().conditions().paused())
                     .isPresent();
         return Optional.of(elections.stream().filter(isPaused).toList());
-      } catch (CompletionException | IllegalArgumentException e) {
+      } catch (CompletionException | IllegalArgumentException _) {
         return Optional.empty();
       }
     }
@@ -297,7 +297,7 @@ public final class JobsCommand {
             .output()
             .warn(
                 "not all jobs are paused: job '"
-                    + paused.get(paused.size() - 1)
+                    + paused.getLast()
                     + "' may be, and later ones are unchanged");
         throw e;
       } finally {
@@ -377,7 +377,7 @@ public final class JobsCommand {
           if (!JobDatabase.isMissing(e)) {
             throw e;
           }
-          missing.ifPresent(it -> output.warn("job '" + name + "' does not exist"));
+          missing.ifPresent(_ -> output.warn("job '" + name + "' does not exist"));
           missing = missing.or(() -> Optional.of(e));
         }
       }

@@ -128,7 +128,7 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
           .filter(it -> it.number() > known && it.isManual())
           .findFirst()
           .or(info::lastRun);
-    } catch (CompletionException e) {
+    } catch (CompletionException _) {
       // Exit code 3 would say that nothing was changed, and invite a second request.
       throw CommandFailedException.of(
           FailureCode.OUTCOME_UNKNOWN,

@@ -135,7 +135,7 @@ final class CompletedRuns {
     while (leadership.stopSignal().cause().isEmpty()) {
       try {
         return readElection().get();
-      } catch (ExecutionException e) {
+      } catch (ExecutionException _) {
         TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
       }
     }
@@ -177,7 +177,7 @@ final class CompletedRuns {
       return last.map(run -> "'" + election + "' ran " + at(run.beganAtMillis(), run.token()))
           .map(why -> new Settled(why, true));
     }
-    return view.filter(it -> repetition.skipsUnknown())
+    return view.filter(_ -> repetition.skipsUnknown())
         .flatMap(this::findUnknown)
         .map(why -> new Settled(why + ": skipped because of --on-unknown skip", false))
         .or(() -> view.flatMap(this::findExhausted));

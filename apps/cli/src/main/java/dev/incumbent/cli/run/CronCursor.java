@@ -117,7 +117,7 @@ final class CronCursor {
             .flatMap(JobSchedule::cron)
             .filter(it -> it.equals(new CronTimes(times.schedule(), it.start())))
             .map(JobSchedule.Cron::start)
-            .or(() -> status.lastSuccess().filter(it -> isBehind).map(it -> it.start()))
+            .or(() -> status.lastSuccess().filter(_ -> isBehind).map(it -> it.start()))
             .filter(it -> !isAhead(it))
             .orElse(own);
     times = new CronTimes(times.schedule(), start);
@@ -161,7 +161,7 @@ final class CronCursor {
    */
   synchronized Optional<Settled> findFailedBeforeStart() {
     return instant
-        .filter(it -> instant.equals(failedBeforeStart))
+        .filter(_ -> instant.equals(failedBeforeStart))
         .map(it ->
             ("'%s' was not run again for %s: that run had failed before this process started."
                     + " The next run is due at %s. To retry failed runs, set --max-attempts")

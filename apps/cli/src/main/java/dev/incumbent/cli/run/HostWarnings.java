@@ -20,7 +20,7 @@ public final class HostWarnings {
           "'run' is process 1, so the command's orphaned processes remain as zombies. Start it under"
               + " an init process, such as tini or 'docker run --init'");
     }
-    String program = config.command().get(0);
+    String program = config.command().getFirst();
     if (config.repetition().schedule().flatMap(JobSchedule::cron).isPresent()
         && !isExecutable(program, environment.getOrDefault("PATH", "/bin:/usr/bin"))) {
       warnings.add(

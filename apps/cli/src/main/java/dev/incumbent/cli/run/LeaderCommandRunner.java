@@ -109,7 +109,7 @@ public final class LeaderCommandRunner {
   private Optional<Integer> checkSettled() throws InterruptedException {
     while (true) {
       CompletableFuture<Optional<ElectionView>> view = runs.readElection();
-      await(CompletableFuture.anyOf(view.exceptionally(failure -> Optional.empty()), end));
+      await(CompletableFuture.anyOf(view.exceptionally(_ -> Optional.empty()), end));
       if (end.isDone()) {
         return Optional.of(await(end));
       }
@@ -144,7 +144,7 @@ public final class LeaderCommandRunner {
       var _ =
           candidacy
               .finished()
-              .whenComplete((reason, failure) -> {
+              .whenComplete((_, failure) -> {
                 if (job.isCancelled()) {
                   // A late grant is released unused. The reason for leaving sets the exit code.
                   return;
@@ -186,7 +186,7 @@ public final class LeaderCommandRunner {
       while (config.patience().turn().isPresent() && !job.hasTurn() && job.outcome().isEmpty()) {
         try {
           return awaited.get(LIMIT_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
           requirePatience(awaited);
         }
       }

@@ -66,7 +66,7 @@ final class PauseWatch implements ElectionObserver {
     var _ =
         elections
             .requestHandover(election, absentCandidate)
-            .whenComplete((token, failure) -> {
+            .whenComplete((_, failure) -> {
               Throwable cause =
                   failure instanceof CompletionException ? failure.getCause() : failure;
               if (!(cause instanceof IncumbentException e && e.code() == FailureCode.NOT_FOUND)) {
@@ -89,7 +89,7 @@ final class PauseWatch implements ElectionObserver {
     }
     try {
       timer.execute(this::stopObserving);
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       // The process is shutting down, and closes the observation with its client.
     }
   }

@@ -251,7 +251,7 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
     List<TrackedFence> files =
         fences.stream().filter(it -> it.opened instanceof ContentFence).toList();
     String file =
-        files.size() == 1 ? files.get(0).location.findTextWithoutSecrets().orElse("") : "";
+        files.size() == 1 ? files.getFirst().location.findTextWithoutSecrets().orElse("") : "";
     return pgOptions
         .map(it -> Map.of(FenceLocation.VARIABLE, file, "PGOPTIONS", it + grant))
         .orElseGet(() -> Map.of(FenceLocation.VARIABLE, file));

@@ -32,7 +32,7 @@ public final class Signals {
   /** Covers the wait for a service's fences, which precedes {@link #install(Consumer)}. */
   public static void ignoreEarlyHangup(RunConfig config, Output output) {
     if (ignoresHangup(config)) {
-      install(ForwardedSignal.HUP, signal -> output.note(HANGUP_IGNORED));
+      install(ForwardedSignal.HUP, _ -> output.note(HANGUP_IGNORED));
     }
   }
 
@@ -71,7 +71,7 @@ public final class Signals {
 
   private static InvocationHandler handler(
       ForwardedSignal signal, Consumer<ForwardedSignal> receiver) {
-    return (proxy, method, arguments) -> {
+    return (_, method, arguments) -> {
       if (method.getName().equals("handle")) {
         receiver.accept(signal);
         return null;

@@ -44,7 +44,7 @@ final class StopMessages {
   static String planned(EndReason reason, CampaignConfig campaign) {
     return campaign
         .maxTenure()
-        .filter(it -> reason == EndReason.RESIGNED || reason == EndReason.CLOSED)
+        .filter(_ -> reason == EndReason.RESIGNED || reason == EndReason.CLOSED)
         .map(it -> "stopped because it reached its maximum tenure of " + JobSchedule.text(it))
         .orElseGet(() -> of(StopSignal.Cause.HANDOVER));
   }

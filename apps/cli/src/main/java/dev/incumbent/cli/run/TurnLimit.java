@@ -153,7 +153,7 @@ final class TurnLimit {
           .find(config.election(), Freshness.LINEARIZABLE)
           .get(READ_SECONDS, TimeUnit.SECONDS)
           .value();
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       return Optional.empty();
     }
   }

@@ -190,7 +190,7 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
           checkLeader();
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       // Closed.
     }
   }

@@ -182,7 +182,7 @@ public final class MemberCommand {
   public static Map<String, String> raftAddresses(GlobalOptions options)
       throws InterruptedException {
     return members(options, LIST_TIMEOUT).list().members().stream()
-        .collect(Collectors.toMap(it -> it.address(), it -> it.raftAddress(), (old, next) -> next));
+        .collect(Collectors.toMap(it -> it.address(), it -> it.raftAddress(), (_, next) -> next));
   }
 
   private static ClusterMembers members(GlobalOptions options, Duration defaultTimeout) {

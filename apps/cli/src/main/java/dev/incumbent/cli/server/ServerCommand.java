@@ -189,7 +189,7 @@ public final class ServerCommand implements Runnable {
         throw e;
       }
       var _ = node.stopped().toCompletableFuture().join();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

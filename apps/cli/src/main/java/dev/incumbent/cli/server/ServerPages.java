@@ -109,9 +109,9 @@ final class ServerPages {
       return new NodeAnswer(
           true,
           node.get().status().toCompletableFuture().get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       return new NodeAnswer(false, Optional.empty());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return new NodeAnswer(false, Optional.empty());
     }

@@ -71,7 +71,7 @@ final class YamlSettings {
                 .formatted(file));
       }
       throw notYaml(file, problem(e));
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       throw notYaml(file, "an escape sequence is out of range");
     }
   }
@@ -85,9 +85,9 @@ final class YamlSettings {
         return new ByteArrayInputStream(bytes);
       }
       problem = "is too large for a configuration file";
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       problem = "does not exist";
-    } catch (AccessDeniedException e) {
+    } catch (AccessDeniedException _) {
       problem = "is not readable by this user";
     } catch (IOException e) {
       problem = "cannot be read (" + e.getMessage() + ")";

@@ -84,7 +84,7 @@ record Perl(Path binary, List<String> options) {
     try {
       try (OutputStream in = process.getOutputStream()) {
         in.write(script);
-      } catch (IOException e) {
+      } catch (IOException _) {
         // Perl exited before reading the whole script. Its output gives the reason.
       }
       if (!process.waitFor(bound.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -64,7 +64,7 @@ public record ProcessGroup(long id, long startTime) {
     }
     try {
       return perl.run(BOUND, arguments.toArray(new String[0])).isBlank();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // This process may exit before that thread acts, or be unable to start it.
       fallback.run();
       return false;
@@ -80,7 +80,7 @@ public record ProcessGroup(long id, long startTime) {
    * cannot signal a group at once, so it is only the fallback.
    */
   void killCurrentMembers() {
-    String[] names = new File("/proc").list((directory, name) -> Character.isDigit(name.charAt(0)));
+    String[] names = new File("/proc").list((_, name) -> Character.isDigit(name.charAt(0)));
     if (names == null || stat(id, ProcessFile.START).orElse(startTime) != startTime) {
       return;
     }

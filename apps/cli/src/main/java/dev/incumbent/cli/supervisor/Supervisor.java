@@ -210,7 +210,7 @@ public final class Supervisor implements AutoCloseable {
     long boundNanos = Math.max(0, leftNanos) + SupervisorLoop.END_BOUND.multipliedBy(2).toNanos();
     try {
       var _ = ended().get(boundNanos, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       // The watchdog still kills the command by its deadline.
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {

@@ -100,7 +100,7 @@ final class WatchdogChannel implements Closeable {
     chunk.clear();
     try {
       return socket.read(chunk);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return -1;
     }
   }
@@ -108,7 +108,7 @@ final class WatchdogChannel implements Closeable {
   private void flush() {
     try {
       socket.write(output);
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The watchdog is gone. The next read returns its remaining lines, then the end of stream.
       output = ByteBuffer.allocate(0);
     }

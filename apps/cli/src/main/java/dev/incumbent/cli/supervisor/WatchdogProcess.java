@@ -90,7 +90,7 @@ record WatchdogProcess(Process process, WatchdogChannel channel, WatchdogClock c
           return directory;
         }
         Files.delete(directory);
-      } catch (IOException | InvalidPathException e) {
+      } catch (IOException | InvalidPathException _) {
         // Try the next one.
       }
     }

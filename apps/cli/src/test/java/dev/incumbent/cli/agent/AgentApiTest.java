@@ -355,10 +355,10 @@ class AgentApiTest {
     assertError(small.send("POST", CAMPAIGN, "{'election':'bounds'}"), 429, "too-many");
     String election = "/v1/elections/bounds?while=" + small.await(only, "leading").get("token");
 
-    var lookups = IntStream.range(0, 1_001).mapToObj(i -> small.send("GET", election, "")).toList();
+    var lookups = IntStream.range(0, 1_001).mapToObj(_ -> small.send("GET", election, "")).toList();
     var polls =
         IntStream.range(0, 5)
-            .mapToObj(i -> small.send("GET", only + "?while=leading", ""))
+            .mapToObj(_ -> small.send("GET", only + "?while=leading", ""))
             .toList();
     for (var calls : List.of(lookups, polls)) {
       Await.until(

@@ -191,7 +191,7 @@ abstract class AgentDatabaseContract {
   /** Whether the write commits, if the caller ignores every error. */
   boolean commitsAfterwards(Connection connection, String name) throws SQLException {
     for (String sql : List.of("INSERT INTO effect VALUES ('" + name + "')", "COMMIT")) {
-      var unused = catchThrowable(() -> execute(connection, sql));
+      var _ = catchThrowable(() -> execute(connection, sql));
     }
     return !query("SELECT name FROM effect WHERE name = '" + name + "'").isEmpty();
   }
@@ -225,9 +225,9 @@ abstract class AgentDatabaseContract {
       while (catchThrowable(() -> open.add(transaction())) == null) {
         assertThat(open).hasSizeLessThan(MAX_CONNECTIONS + 2);
       }
-      own.post(workers.get(0) + "/stopped", token(runs.get(0), ",'error':'no connection'"));
+      own.post(workers.getFirst() + "/stopped", token(runs.getFirst(), ",'error':'no connection'"));
       Await.until(() -> own.output().contains("no connection (The database is running out"));
-      assertThat(own.get(workers.get(0)).get("problem").getAsString())
+      assertThat(own.get(workers.getFirst()).get("problem").getAsString())
           .contains("--max-concurrent-runs");
     } finally {
       for (Connection connection : open) {

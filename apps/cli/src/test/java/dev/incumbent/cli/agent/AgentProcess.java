@@ -39,7 +39,7 @@ public record AgentProcess(ChildProcess child, int port, Path log) {
             "-XX:TieredStopAtLevel=1");
     AgentProcess agent =
         new AgentProcess(
-            SignalledJvm.start(children, name, vm, call, line -> {}), port, children.log(name));
+            SignalledJvm.start(children, name, vm, call, _ -> {}), port, children.log(name));
     Await.until(() -> agent.output().contains("is listening") || !agent.child.isAlive());
     assertThat(agent.child.isAlive()).as(() -> children.lastWords(name)).isTrue();
     return agent;

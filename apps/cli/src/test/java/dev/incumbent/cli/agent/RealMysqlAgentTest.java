@@ -40,8 +40,7 @@ final class RealMysqlAgentTest extends AgentDatabaseContract {
           .hasMessageContaining("prepared");
       prepare(connection, reply, "abortPrepared");
 
-      var unused =
-          catchThrowable(() -> execute(connection, "INSERT INTO effect VALUES ('prepared')"));
+      var _ = catchThrowable(() -> execute(connection, "INSERT INTO effect VALUES ('prepared')"));
       assertThat(commitsAfterwards(connection, "prepared")).isFalse();
       assertThat(commitsAfterwards(connection, "next" + begin)).isTrue();
     }

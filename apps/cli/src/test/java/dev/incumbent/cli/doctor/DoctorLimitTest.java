@@ -12,8 +12,7 @@ final class DoctorLimitTest {
   @Test
   void failsACheckThatNeverEndsAndIgnoresInterrupts() throws Exception {
     Semaphore never = new Semaphore(0);
-    var findings =
-        DoctorCommand.within(Duration.ofMillis(10), found -> never.acquireUninterruptibly());
+    var findings = DoctorCommand.within(Duration.ofMillis(10), _ -> never.acquireUninterruptibly());
     never.release();
     assertThat(findings).containsOnlyKeys(Check.REACHABLE);
     assertThat(findings.get(Check.REACHABLE).grade()).isEqualTo(Grade.FAIL);

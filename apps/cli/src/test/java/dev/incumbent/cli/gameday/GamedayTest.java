@@ -105,7 +105,7 @@ class GamedayTest {
 
     assertThat(run.awaitEnd(PATIENCE)).isTrue();
     run.onSilence().join();
-    JsonObject report = JsonParser.parseString(lines.get(lines.size() - 1)).getAsJsonObject();
+    JsonObject report = JsonParser.parseString(lines.getLast()).getAsJsonObject();
     assertThat(ruling(report, "S-3")).as(report.toString()).isEqualTo("held");
     assertThat(report.getAsJsonArray("violations")).isEmpty();
     assertThat(report.toString())
@@ -127,7 +127,7 @@ class GamedayTest {
     assertThat(run.exitCode()).isEqualTo(130);
     assertThat(old.isStopped()).isFalse();
     run.onSilence().join();
-    assertThat(lines.get(lines.size() - 1)).contains("\"aborted\":\"SIGINT\"", "\"incomplete\"");
+    assertThat(lines.getLast()).contains("\"aborted\":\"SIGINT\"", "\"incomplete\"");
   }
 
   @Test

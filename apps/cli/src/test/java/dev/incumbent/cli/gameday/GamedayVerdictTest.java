@@ -142,10 +142,10 @@ class GamedayVerdictTest {
     candidates(WORK);
     Files.writeString(
         directory.resolve("service"), "echo $$ >restarted; " + cli("server --config 0.yaml"));
-    String crash = "coordinator-crash --yes --node " + nodes.get(0);
+    String crash = "coordinator-crash --yes --node " + nodes.getFirst();
 
     assertThat(gameday(0, crash + " --check true --restart 'exec sh service'"))
-        .contains("node " + nodes.get(0) + " is back", "DATA held", "verdict  clean");
+        .contains("node " + nodes.getFirst() + " is back", "DATA held", "verdict  clean");
     assertThat(gameday(1, crash + " --patience 5s --restart 'echo no such unit; exit 5'"))
         .contains("did not return", "--restart exited with 5", "| no such unit");
   }
@@ -211,7 +211,7 @@ class GamedayVerdictTest {
   @Test
   void resumesTheLeaderAfterSigkillToTheProcessGroup() throws Exception {
     candidates(WORK);
-    long leader = processes.get(0).pid();
+    long leader = processes.getFirst().pid();
     String pause = cli("gameday leader-pause --election work --pause 10m --yes");
     long group = start("report", pause.replaceFirst("exec", "exec setsid")).pid();
     Await.until(() -> read("report").contains("token 1 SIGSTOP"));

@@ -69,7 +69,7 @@ class PartitionScenarioTest {
 
     assertThat(run.awaitEnd(PATIENCE)).isTrue();
     run.onSilence().join();
-    JsonObject report = JsonParser.parseString(lines.get(lines.size() - 1)).getAsJsonObject();
+    JsonObject report = JsonParser.parseString(lines.getLast()).getAsJsonObject();
     assertThat(run.exitCode()).as(report.toString()).isZero();
     assertThat(report.get("rules").toString())
         .contains(
@@ -96,7 +96,7 @@ class PartitionScenarioTest {
 
     assertThat(run.awaitEnd(PATIENCE)).isTrue();
     run.onSilence().join();
-    JsonObject report = JsonParser.parseString(lines.get(lines.size() - 1)).getAsJsonObject();
+    JsonObject report = JsonParser.parseString(lines.getLast()).getAsJsonObject();
     assertThat(run.exitCode()).as(report.toString()).isZero();
     assertThat(report.toString()).contains("is still the leader", "is back");
     assertThat(before.stream().filter(pid -> ProcessHandle.of(pid).isPresent()))
@@ -126,8 +126,7 @@ class PartitionScenarioTest {
     assertThat(run.exitCode()).isEqualTo(130);
     assertThat(dev.filters()).doesNotContain("incumbent-");
     run.onSilence().join();
-    assertThat(lines.get(lines.size() - 1))
-        .contains("rolled back: partition healed", "\"incomplete\"");
+    assertThat(lines.getLast()).contains("rolled back: partition healed", "\"incomplete\"");
   }
 
   @Test

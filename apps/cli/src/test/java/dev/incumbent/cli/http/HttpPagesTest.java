@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class HttpPagesTest {
   private final HttpClient client = HttpClient.newHttpClient();
-  private final Address address = Address.parse("127.0.0.1:" + Ports.free(1).get(0));
+  private final Address address = Address.parse("127.0.0.1:" + Ports.free(1).getFirst());
   private final HttpPages pages = serve();
 
   private HttpPages serve() {
@@ -85,7 +85,7 @@ final class HttpPagesTest {
     logger.setFilter(line -> log.add(line.getLevel() + " " + line.getMessage()));
     Address at = Address.parse("127.0.0.1:" + Ports.free());
     CompletableFuture<HttpPage> slow = new CompletableFuture<>();
-    HttpPages serving = HttpPages.listen(at, exchange -> slow.join());
+    HttpPages serving = HttpPages.listen(at, _ -> slow.join());
     try (serving) {
       // The client gives up, because the first server of a JVM decides the time limit of all.
       try (Socket socket = new Socket(at.host(), at.port())) {
@@ -117,7 +117,7 @@ final class HttpPagesTest {
       }
       assertThat(ask("GET", "/yes").statusCode()).isEqualTo(200);
       // The answer did not wait for the slow clients to time out: the newest is still served.
-      Socket newest = silent.get(silent.size() - 1);
+      Socket newest = silent.getLast();
       newest.getOutputStream().write("es HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
       assertThat(newest.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
     } finally {

@@ -67,7 +67,7 @@ class JobsCommandTest {
   private void deploy() {
     jobs.schedule(
         JobDefinition.of("invoices", "0 4 29 2 *", ZoneId.of("Europe/Berlin")),
-        run -> runs.incrementAndGet());
+        _ -> runs.incrementAndGet());
   }
 
   @Test
@@ -95,7 +95,7 @@ class JobsCommandTest {
   }
 
   private void deploy(String... names) {
-    Stream.of(names).forEach(it -> jobs.schedule(JobDefinition.onRequest(it), run -> {}));
+    Stream.of(names).forEach(it -> jobs.schedule(JobDefinition.onRequest(it), _ -> {}));
   }
 
   private List<String> pausedJobs() {
@@ -104,7 +104,7 @@ class JobsCommandTest {
 
   /** Runs the last line of the output as a shell would split it. */
   private CommandLineRun runLastLine(CommandLineRun printed) throws Exception {
-    String command = printed.out().lines().reduce((first, last) -> last).orElseThrow();
+    String command = printed.out().lines().reduce((_, last) -> last).orElseThrow();
     Process shell =
         new ProcessBuilder("sh", "-c", "incumbent() { printf '%s\\n' \"$@\"; }; " + command)
             .start();
@@ -171,7 +171,7 @@ class JobsCommandTest {
     CountDownLatch mayEnd = new CountDownLatch(1);
     jobs.schedule(
         JobDefinition.onRequest("invoices"),
-        run -> {
+        _ -> {
           if (runs.incrementAndGet() == 1) {
             throw new IllegalStateException("no luck");
           }
@@ -246,7 +246,7 @@ class JobsCommandTest {
     CountDownLatch started = new CountDownLatch(1);
     jobs.schedule(
         JobDefinition.onRequest("export"),
-        run -> {
+        _ -> {
           started.countDown();
           new CountDownLatch(1).await();
         });
@@ -262,7 +262,7 @@ class JobsCommandTest {
     long next = jobs.store().get("invoices").nextRun().orElseThrow().toEpochMilli();
     assertThat(json("skip invoices").get("skippedAtMillis").getAsLong()).isEqualTo(next);
     jobs.close();
-    jobs.schedule(JobDefinition.of("tick", "* * * * * *", ZoneId.of("UTC")), run -> {});
+    jobs.schedule(JobDefinition.of("tick", "* * * * * *", ZoneId.of("UTC")), _ -> {});
     jobs.close();
     Await.until(() -> jobs.store().get("tick").overdue().toSeconds() >= 2);
     jobs("pause tick");
@@ -290,7 +290,7 @@ class JobsCommandTest {
     CountDownLatch fails = new CountDownLatch(1);
     jobs.schedule(
         JobDefinition.onRequest("export"),
-        run -> {
+        _ -> {
           fails.await();
           throw new IllegalStateException("no\n\u001b[2Jluck");
         });
@@ -340,7 +340,7 @@ class JobsCommandTest {
         .contains("backup  every 1h", "(exit code 1)", "FAILED");
     jobs.schedule(
         JobDefinition.onRequest("export"),
-        run -> {
+        _ -> {
           throw new IllegalStateException("no luck");
         });
     jobs.runNow("export");
@@ -358,7 +358,7 @@ class JobsCommandTest {
         .containsExactly("job", "job", "lock");
     for (int i = 0; i < listed.size(); i++) {
       String election = listed.get(i).get("election").getAsString();
-      JsonObject shown = objects(CommandLineRun.at(uri, "show", election, "--json")).get(0);
+      JsonObject shown = objects(CommandLineRun.at(uri, "show", election, "--json")).getFirst();
       assertThat(listed.get(i).get("problems")).hasToString("[\"failed\"]");
       for (String field : List.of("problems", "jobStatus")) {
         assertThat(listed.get(i).get(field))

@@ -62,7 +62,7 @@ final class MovedNodes implements AutoCloseable {
   }
 
   String uri() {
-    return nodes.get(0).uri();
+    return nodes.getFirst().uri();
   }
 
   @Override

@@ -114,7 +114,7 @@ final class ReleaseWriter {
 
   private static void writeCluster(int port, Path directory) throws Exception {
     List<Node> nodes = start(port, directory);
-    String uri = nodes.get(0).uri();
+    String uri = nodes.getFirst().uri();
     Story story = new Story(connect(uri, "one", CLUSTER_TTL), connect(uri, "two", CLUSTER_TTL));
     story.endCleanly();
     story.abandon(Story.fence("ledger", 0));
@@ -205,7 +205,7 @@ final class ReleaseWriter {
         Proxy.newProxyInstance(
             ReleaseWriter.class.getClassLoader(),
             new Class<?>[] {DataSource.class},
-            (proxy, method, arguments) ->
+            (_, method, _) ->
                 switch (method.getName()) {
                   case "getConnection" -> DriverManager.getConnection(url);
                   case "toString" -> url;

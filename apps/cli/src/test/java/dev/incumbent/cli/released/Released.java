@@ -150,7 +150,7 @@ public enum Released {
         CampaignConfig.of(new ElectionName(election), new CandidateName("today"))
             .fencedBy(fences)
             .build();
-    Candidacy unused =
+    Candidacy _ =
         coordinator.campaign(
             config,
             leadership -> {

@@ -196,7 +196,7 @@ final class ReleasedControlsTest {
         CommandLineRun.of("jobs", "history", "leap", "--json", "--url", server.url()).out();
     String list = CommandLineRun.of("jobs", "list", "--json", "--url", server.url()).out();
 
-    release.answers("leap.json").get(0).assertContainedIn(JsonParser.parseString(history));
+    release.answers("leap.json").getFirst().assertContainedIn(JsonParser.parseString(history));
     assertThat(list)
         .contains(
             "adjusted for DST",

@@ -91,7 +91,7 @@ final class ReleasedDatabaseTest {
   void opensTheSchedulesAndOutcomesOfCommands(Released release) throws Exception {
     String uri = "jdbc:sqlite:" + release.copy("elections.db", directory);
     for (String election : List.of("report", "broken", "tick")) {
-      release.answers("sqlite-" + election + ".json").get(0).assertStillGivenBy(uri);
+      release.answers("sqlite-" + election + ".json").getFirst().assertStillGivenBy(uri);
     }
   }
 
@@ -154,12 +154,12 @@ final class ReleasedDatabaseTest {
             new FencingToken(row.token()),
             GrantId.parse(row.grant()),
             () -> Duration.ofMinutes(1));
-    fence.transaction(old, connection -> true);
+    fence.transaction(old, _ -> true);
     try (Coordinator coordinator = Released.connect(uri)) {
       Leadership today = Released.lead(coordinator, "billing", fence);
       assertThat(today.token().value()).isGreaterThan(LAST_TOKEN);
-      fence.transaction(today, connection -> true);
-      assertThatThrownBy(() -> fence.transaction(old, connection -> true))
+      fence.transaction(today, _ -> true);
+      assertThatThrownBy(() -> fence.transaction(old, _ -> true))
           .isInstanceOf(StaleTokenException.class);
     }
   }

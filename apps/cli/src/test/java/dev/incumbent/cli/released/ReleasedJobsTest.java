@@ -58,13 +58,18 @@ final class ReleasedJobsTest {
   void runsNoStoredInstantAgain() throws Exception {
     Instant lastRun =
         Instant.ofEpochMilli(
-            release.answers("invoices.json").get(0).said().get("scheduledForMillis").getAsLong());
+            release
+                .answers("invoices.json")
+                .getFirst()
+                .said()
+                .get("scheduledForMillis")
+                .getAsLong());
     List<Instant> scheduled = new CopyOnWriteArrayList<>();
     try (Incumbent incumbent = Incumbent.connect(database);
         Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(database)).build()) {
       jobs.scheduleTransactional(
           JobDefinition.of("invoices", "*/2 * * * * *", ZoneOffset.UTC),
-          (run, connection) -> scheduled.add(run.scheduledFor()));
+          (run, _) -> scheduled.add(run.scheduledFor()));
       assertThat(jobs.runNow("invoices", lastRun.plusSeconds(1))).isTrue();
       Await.until(() ->
           jobs.history("invoices", 100).stream()

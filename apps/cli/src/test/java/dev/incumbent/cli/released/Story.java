@@ -88,11 +88,11 @@ final class Story {
             .lockDelay(Duration.ofHours(1))
             .finishAfterLoss()
             .build();
-    Candidacy anna = one.campaign(deaf, leadership -> sleepForever());
-    await(LEDGER, view -> anna.findLeadership().isPresent());
+    Candidacy anna = one.campaign(deaf, _ -> sleepForever());
+    await(LEDGER, _ -> anna.findLeadership().isPresent());
     CampaignConfig waits =
         config(LEDGER, "bert").fencedBy(ledger).priority(7).metadata(Bytes.copyOf(NO_TEXT)).build();
-    var unused = two.campaign(waits, Story::work);
+    var _ = two.campaign(waits, Story::work);
     one.elections().revoke(LEDGER, anna.findLeadership().orElseThrow().token()).get();
     await(
         LEDGER,
@@ -107,7 +107,7 @@ final class Story {
     Fence broken =
         fence(
             "mailbox",
-            claim -> Optional.of(Failure.of(FailureCode.UNAVAILABLE, "the mailbox is full")));
+            _ -> Optional.of(Failure.of(FailureCode.UNAVAILABLE, "the mailbox is full")));
     Candidacy emil = one.campaign(config(MAIL, "emil").fencedBy(broken).build(), Story::work);
     await(MAIL, view -> view.conditions().failedPromotion().isPresent());
     emil.close();
@@ -124,7 +124,7 @@ final class Story {
         view ->
             carl.findLeadership().isPresent()
                 && view.holder().filter(h -> h.promoted()).isPresent());
-    var unused = two.campaign(config(BILLING, "dora").priority(-3).build(), Story::work);
+    var _ = two.campaign(config(BILLING, "dora").priority(-3).build(), Story::work);
     await(BILLING, view -> view.queue().size() == 1);
     Leadership leadership = carl.findLeadership().orElseThrow();
     one.elections().recordRun(leadership, Instant.now()).get();
@@ -202,7 +202,7 @@ final class Story {
     while (true) {
       try {
         TimeUnit.DAYS.sleep(1);
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         // Deaf on purpose.
       }
     }

@@ -165,7 +165,7 @@ class AlertRulesTest {
 
   private void startApplication() {
     application = connect(uri);
-    application.lead("digest", LeadOptions.every(Duration.ofHours(1)), it -> {});
+    application.lead("digest", LeadOptions.every(Duration.ofHours(1)), _ -> {});
     for (Incumbent replica : List.of(application, connect(uri))) {
       members.add(
           keep(Shards.of(replica, "accounts").count(4).start(it -> it.stopSignal().await())));
@@ -174,13 +174,13 @@ class AlertRulesTest {
         keep(
             Jobs.builder(application, FencedDataSource.of(new DriverDataSource(database, "", "")))
                 .build());
-    jobs.schedule(JobDefinition.of("invoices", EVERY_15_S, ZoneOffset.UTC), run -> {});
-    jobs.schedule(JobDefinition.of("leap", "0 4 29 2 *", ZoneOffset.UTC), run -> {});
+    jobs.schedule(JobDefinition.of("invoices", EVERY_15_S, ZoneOffset.UTC), _ -> {});
+    jobs.schedule(JobDefinition.of("leap", "0 4 29 2 *", ZoneOffset.UTC), _ -> {});
     jobs.store().skipNext("leap");
     CountDownLatch running = new CountDownLatch(1);
     jobs.schedule(
         JobDefinition.onRequest("cancelled"),
-        run -> {
+        _ -> {
           running.countDown();
           new CountDownLatch(1).await();
         });
@@ -239,8 +239,8 @@ class AlertRulesTest {
         () -> {
           run("run report --every 1d -- false");
           application.lead(
-              "java", LeadOptions.every(Duration.ofDays(1)).maxAttempts(1), it -> fail());
-          jobs.schedule(JobDefinition.onRequest("export"), run -> fail());
+              "java", LeadOptions.every(Duration.ofDays(1)).maxAttempts(1), _ -> fail());
+          jobs.schedule(JobDefinition.onRequest("export"), _ -> fail());
           jobs.runNow("export");
         },
         "JobFailed election='report'",
@@ -256,7 +256,7 @@ class AlertRulesTest {
             jobs.schedule(
                 JobDefinition.of("import", EVERY_15_S, ZoneOffset.UTC)
                     .backoff(Duration.ofMinutes(5)),
-                run -> fail()),
+                _ -> fail()),
         "JobRetrying election='job/import'");
   }
 
@@ -266,7 +266,7 @@ class AlertRulesTest {
     fires(
         () -> {
           run("run forgotten --every 1s -- true");
-          jobs.schedule(JobDefinition.of("retired", "0 4 29 2 *", ZoneOffset.UTC), run -> {});
+          jobs.schedule(JobDefinition.of("retired", "0 4 29 2 *", ZoneOffset.UTC), _ -> {});
           jobs.unschedule("retired");
           // Its last replica stopped a day ago.
           execute(
@@ -280,7 +280,7 @@ class AlertRulesTest {
   @Test
   @Order(3)
   void aJobHasAnUnknownTimeZone() throws Exception {
-    jobs.schedule(JobDefinition.of("abroad", "0 4 29 2 *", ZoneOffset.UTC), run -> {});
+    jobs.schedule(JobDefinition.of("abroad", "0 4 29 2 *", ZoneOffset.UTC), _ -> {});
     jobs.unschedule("abroad");
     fires(
         () ->
@@ -313,8 +313,8 @@ class AlertRulesTest {
   void aServiceKeepsFailing() throws Exception {
     fires(
         () -> {
-          IntStream.range(0, 3).forEach(it -> run("run worker -- false"));
-          application.lead("consumer", it -> fail());
+          IntStream.range(0, 3).forEach(_ -> run("run worker -- false"));
+          application.lead("consumer", _ -> fail());
         },
         "ElectionFlapping election='worker'",
         "ElectionFlapping election='consumer'");
@@ -325,7 +325,7 @@ class AlertRulesTest {
   @Order(5)
   void shardWorkKeepsFailing() throws Exception {
     fires(
-        () -> keep(Shards.of(application, "mail").count(1).start(it -> fail())),
+        () -> keep(Shards.of(application, "mail").count(1).start(_ -> fail())),
         "WorkFailing group='mail'",
         "WorkProblem problem='failing'");
   }
@@ -334,7 +334,7 @@ class AlertRulesTest {
   @Order(5)
   void anAttemptHangs() throws Exception {
     Semaphore permits = new Semaphore(1);
-    jobs.schedule(JobDefinition.onRequest("hung"), run -> permits.acquire());
+    jobs.schedule(JobDefinition.onRequest("hung"), _ -> permits.acquire());
     jobs.runNow("hung");
     Await.until(() -> jobs.store().get("hung").lastSuccess().isPresent());
     jobs.runNow("hung");
@@ -364,14 +364,14 @@ class AlertRulesTest {
           () -> {
             new Thread(
                     new FutureTask<>(
-                        () -> one.call(42, wait, lock -> done.await(5, TimeUnit.MINUTES))))
+                        () -> one.call(42, wait, _ -> done.await(5, TimeUnit.MINUTES))))
                 .start();
             Await.until(() -> lockMeters.heldSince.isPresent());
             for (int i = 0; i < 10; i++) {
-              assertThatThrownBy(() -> two.call(42, Duration.ofMillis(100), lock -> 0))
+              assertThatThrownBy(() -> two.call(42, Duration.ofMillis(100), _ -> 0))
                   .isInstanceOf(LockTimeoutException.class);
             }
-            new Thread(new FutureTask<>(() -> two.call(42, wait, lock -> 0))).start();
+            new Thread(new FutureTask<>(() -> two.call(42, wait, _ -> 0))).start();
           },
           "LockTimeouts name='stock'",
           "LockBodySlow name='stock'",
@@ -566,7 +566,7 @@ class AlertRulesTest {
 
   private String uriOf(String client, Duration lifetime) throws IOException {
     return "incumbent://"
-        + addresses.get(0)
+        + addresses.getFirst()
         + "?credential="
         + credential(client, "admin", lifetime);
   }

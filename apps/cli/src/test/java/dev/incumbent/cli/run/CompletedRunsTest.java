@@ -121,7 +121,7 @@ class CompletedRunsTest {
         Proxy.newProxyInstance(
             Leadership.class.getClassLoader(),
             new Class<?>[] {Leadership.class},
-            (proxy, method, arguments) -> token);
+            (_, _, _) -> token);
   }
 
   /** Else the next run would look older than the last one, and would not be recorded. */

@@ -244,7 +244,7 @@ class CronCursorTest {
     host.result = Result.TIMED_OUT;
     passUntil(at(2, 4), host);
 
-    assertThat(history.get(0).detail().length()).isLessThanOrEqualTo(220);
+    assertThat(history.getFirst().detail().length()).isLessThanOrEqualTo(220);
     assertThat(status().schedule()).contains(host.cursor.schedule());
     assertThat(JobRecord.statusOf(view().orElseThrow()).lastSuccess())
         .as("without a parser")

@@ -179,7 +179,7 @@ class CronRunTest {
     run.awaitSaid("2 of 2 attempts");
 
     List<Instant> runs = runs();
-    assertThat(runs).filteredOn(runs.get(runs.size() - 1)::equals).hasSize(2);
+    assertThat(runs).filteredOn(runs.getLast()::equals).hasSize(2);
     assertThat(run.text()).contains("exceeded --max-runtime").doesNotContain("--force");
     stop(run);
   }

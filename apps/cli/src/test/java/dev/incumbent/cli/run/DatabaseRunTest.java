@@ -127,10 +127,10 @@ final class DatabaseRunTest {
   @ValueSource(strings = {"KILL", "STOP"})
   void l1_anotherProcessTakesOverFromOneThat(String signal) throws Exception {
     startTwo();
-    ProcessSignals.send(signal, started.get(0).pid());
+    ProcessSignals.send(signal, started.getFirst().pid());
     while (signal.equals("STOP") && isFileLocked()) {
-      ProcessSignals.send("CONT", started.get(0).pid());
-      ProcessSignals.send("STOP", started.get(0).pid());
+      ProcessSignals.send("CONT", started.getFirst().pid());
+      ProcessSignals.send("STOP", started.getFirst().pid());
     }
     awaitLines("b");
     long linesOfA = Files.size(directory.resolve("a"));
@@ -141,7 +141,7 @@ final class DatabaseRunTest {
         .as("what the first one wrote")
         .isEqualTo(linesOfA);
     if (signal.equals("STOP")) {
-      ProcessSignals.send("CONT", started.get(0).pid());
+      ProcessSignals.send("CONT", started.getFirst().pid());
     }
     assertThat(Files.size(directory.resolve("a"))).as("after it went on").isEqualTo(linesOfA);
   }
@@ -185,7 +185,7 @@ final class DatabaseRunTest {
     assertThat(waited.out().strip()).matches("b [0-9]+");
     assertThat(waited.err()).contains("last renewal");
     assertThat(command("status").out()).startsWith("jdbc:sqlite:").contains("available");
-    String token = Files.readAllLines(directory.resolve("b")).get(0);
+    String token = Files.readAllLines(directory.resolve("b")).getFirst();
     CommandLineRun revoked = command("revoke", "job", "--token", token, "--timeout", "60s");
     assertThat(revoked.exitCode()).as(revoked.err() + logs()).isZero();
     assertThat(command("show", "job").out()).contains("handed-over").contains("revoked");
@@ -194,7 +194,7 @@ final class DatabaseRunTest {
   private void crashTheOnlyCandidate() throws Exception {
     start("a");
     awaitLines("a");
-    started.get(0).destroyForcibly().waitFor();
+    started.getFirst().destroyForcibly().waitFor();
   }
 
   @Test

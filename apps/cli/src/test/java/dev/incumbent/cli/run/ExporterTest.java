@@ -40,7 +40,7 @@ class ExporterTest {
   @TempDir Path directory;
   private final List<RunProcess> started = new ArrayList<>();
   private final List<Integer> ports = Ports.free(3);
-  private final String http = "127.0.0.1:" + ports.get(0);
+  private final String http = "127.0.0.1:" + ports.getFirst();
   private String uri = "";
 
   @AfterEach
@@ -174,7 +174,7 @@ class ExporterTest {
     line.addAll(List.of(words.split(" ", -1)));
     Path said = directory.resolve(started.size() + ".said");
     started.add(RunProcess.start(said, line.toArray(String[]::new)));
-    return started.get(started.size() - 1);
+    return started.getLast();
   }
 
   private String awaitMetrics(String... lines) {

@@ -80,7 +80,7 @@ public final class FaultyMain {
         }
       }
       case PERIODIC -> {
-        var unused =
+        var _ =
             Daemon.timer(Thread::new)
                 .scheduleWithFixedDelay(FaultyMain::allocateTooMuch, 0, 1, TimeUnit.DAYS);
       }
@@ -108,7 +108,7 @@ public final class FaultyMain {
     while (true) {
       try {
         kept = new Object[] {kept};
-      } catch (OutOfMemoryError e) {
+      } catch (OutOfMemoryError _) {
         LockSupport.parkNanos(20_000_000);
         Reference.reachabilityFence(kept);
       }

@@ -110,7 +110,7 @@ final class FencedRunTest {
 
   @Test
   void createNamesTheCauseIfTheCoordinatorIsUnreachable() {
-    String address = "127.0.0.1:" + Ports.free(1).get(0);
+    String address = "127.0.0.1:" + Ports.free(1).getFirst();
     String create = "fence create --timeout 2s --election job --url " + url;
     CommandLineRun run = CommandLineRun.at("incumbent://" + address, create.split(" "));
     assertThat(run.exitCode()).isEqualTo(3);

@@ -44,7 +44,7 @@ final class FencedRuns implements AutoCloseable {
                 Stream.of("--", "sh", "-c", script))
             .toArray(String[]::new);
     started.add(RunProcess.start(directory.resolve("run-" + started.size()), arguments));
-    return started.get(started.size() - 1);
+    return started.getLast();
   }
 
   /** Leads once, and returns the command's INCUMBENT_ variables. */

@@ -239,7 +239,7 @@ final class HaltTest {
   private boolean isCommandAlive() {
     try {
       return !Files.readString(Path.of("/proc", commandPid(), "stat")).contains(") Z ");
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -56,7 +56,7 @@ final class HealthCommandTest {
   private static boolean runs(Path stat) {
     try {
       return !Files.readString(stat).matches("(?s).*\\) Z .*");
-    } catch (IOException gone) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -162,7 +162,7 @@ final class ProtectedRunTest {
     builder.environment().put("PGOPTIONS", "-c work_mem=7MB -c incumbent.grant_id=outer");
     try (RunProcess run = new RunProcess(builder.start(), said)) {
       assertThat(run.exitCode()).isZero();
-      String grant = query("SELECT max(grant_id) FROM incumbent_fence").get(0);
+      String grant = query("SELECT max(grant_id) FROM incumbent_fence").getFirst();
       assertThat(run.text().lines()).containsExactly("7MB", scope, grant);
     }
   }
@@ -207,7 +207,7 @@ final class ProtectedRunTest {
         Jobs jobs = Jobs.builder(incumbent, database).build()) {
       jobs.scheduleTransactional(
           JobDefinition.of("nightly", "* * * * * *", ZoneOffset.UTC),
-          (run, connection) -> {
+          (_, connection) -> {
             try (Statement statement = connection.createStatement()) {
               statement.execute("INSERT INTO shipment VALUES ('job')");
             }
@@ -275,7 +275,7 @@ final class ProtectedRunTest {
       assertThat(run.err()).contains("an open transaction uses the table");
     }
     query("DELETE FROM shipment");
-    String closed = url.replace(":" + server.port(), ":" + Ports.free(1).get(0));
+    String closed = url.replace(":" + server.port(), ":" + Ports.free(1).getFirst());
     CommandLineRun down = runs.command("fence unprotect shipment --url " + closed);
     assertThat(down.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(down.err()).doesNotContain(PASSWORD);

@@ -218,7 +218,7 @@ final class PsqlFenceTest {
     assertThat(missing.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
     assertThat(missing.err()).contains("fence 'x' does not exist").doesNotContain(PASSWORD);
 
-    String closed = "jdbc:postgresql://127.0.0.1:" + Ports.free(1).get(0) + "/postgres";
+    String closed = "jdbc:postgresql://127.0.0.1:" + Ports.free(1).getFirst() + "/postgres";
     CommandLineRun down = runs.command("run job --timeout 1s --fence " + closed + " -- true");
     assertThat(down.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(down.err()).contains("'job' was not run", "Check the store");

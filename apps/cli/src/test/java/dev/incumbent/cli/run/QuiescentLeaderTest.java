@@ -59,7 +59,7 @@ final class QuiescentLeaderTest {
     words.addAll(List.of(rest));
     Path log = directory.resolve(started.size() + ".log");
     started.add(RunProcess.start(log, words.toArray(String[]::new)));
-    return started.get(started.size() - 1);
+    return started.getLast();
   }
 
   private RunProcess candidate(String name) throws IOException {

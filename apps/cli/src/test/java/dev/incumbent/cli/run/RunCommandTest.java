@@ -109,7 +109,7 @@ class RunCommandTest {
             System.getProperty("java.class.path"));
 
     assertThat(ended(run)).as(log(run)).isZero();
-    assertThat(said.get(said.size() - 1)).matches(election + " anna [1-9][0-9]* [0-9a-f]{32}");
+    assertThat(said.getLast()).matches(election + " anna [1-9][0-9]* [0-9a-f]{32}");
     CommandLineRun get = at("get", "place/" + election);
     assertThat(get.out()).contains("here");
   }
@@ -245,7 +245,7 @@ class RunCommandTest {
     assertThat(ended.exitCode()).isOne();
     assertThat(ended.out()).contains("is not current");
 
-    String closed = "incumbent://127.0.0.1:" + Ports.free(1).get(0);
+    String closed = "incumbent://127.0.0.1:" + Ports.free(1).getFirst();
     CommandLineRun unknown =
         CommandLineRun.at(closed, "check", election, "--token", "1", "--timeout", "1s");
     assertThat(unknown.exitCode()).isEqualTo(3);

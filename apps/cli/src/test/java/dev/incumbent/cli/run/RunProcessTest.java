@@ -247,7 +247,7 @@ class RunProcessTest {
       assertThat(run.text().lines().filter(line -> line.contains("no coordinator is available")))
           .singleElement()
           .asString()
-          .contains("127.0.0.1:" + ports.get(0), "refused");
+          .contains("127.0.0.1:" + ports.getFirst(), "refused");
     }
   }
 

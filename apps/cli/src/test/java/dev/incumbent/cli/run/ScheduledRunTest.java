@@ -216,7 +216,7 @@ class ScheduledRunTest {
 
   @Test
   void aHangingJobIsOverdueInTheLogInItsHealthAndInTheList() throws Exception {
-    String http = "127.0.0.1:" + Ports.free(1).get(0);
+    String http = "127.0.0.1:" + Ports.free(1).getFirst();
     RunProcess run = start("a", "-q --every 1h --overdue-after 1s --http " + http, "sleep 600");
 
     run.awaitSaid("job 'job' is overdue");
@@ -308,7 +308,7 @@ class ScheduledRunTest {
   static String get(String url) {
     try (var body = URI.create(url).toURL().openStream()) {
       return new String(body.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return "";
     }
   }

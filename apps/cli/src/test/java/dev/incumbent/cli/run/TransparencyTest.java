@@ -96,7 +96,7 @@ final class TransparencyTest {
   void aProbeSeesTheSame(Kind kind) throws Exception {
     Random random = new Random(kind.ordinal());
     NAMES.stream()
-        .filter(name -> kind == Kind.DISTRIBUTION || random.nextInt(3) > 0)
+        .filter(_ -> kind == Kind.DISTRIBUTION || random.nextInt(3) > 0)
         .forEach(name -> environment.put(name, bytes(random, random.nextInt(20))));
     // More than fits in one variable.
     environment.putAll(Map.of("LARGE", bytes(random, 120_000), "EMPTY", ""));

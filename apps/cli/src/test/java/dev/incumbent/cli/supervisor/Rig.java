@@ -139,7 +139,7 @@ final class Rig {
     try {
       String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
       return !stat.substring(stat.lastIndexOf(')')).startsWith(") Z");
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

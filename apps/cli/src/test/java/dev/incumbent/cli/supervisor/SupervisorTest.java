@@ -296,7 +296,7 @@ final class SupervisorTest extends Supervised {
     try {
       String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
       return stat.charAt(stat.lastIndexOf(')') + 2);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return '-';
     }
   }

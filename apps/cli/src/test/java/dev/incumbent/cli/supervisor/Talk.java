@@ -28,7 +28,7 @@ final class Talk {
             for (int n = in.read(chunk); n > 0; n = in.read(chunk)) {
               note(new String(chunk, 0, n, StandardCharsets.UTF_8));
             }
-          } catch (IOException e) {
+          } catch (IOException _) {
             note("[closed]");
           }
         });

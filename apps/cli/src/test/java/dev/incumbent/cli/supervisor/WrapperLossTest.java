@@ -113,7 +113,7 @@ final class WrapperLossTest {
     for (String name : new String[] {"HUP", "INT", "QUIT", "TERM", "USR1", "TSTP", "PIPE"}) {
       Rig.signal(name, watchdog);
     }
-    Rig.signal("TERM", stamps.pids().get(0));
+    Rig.signal("TERM", stamps.pids().getFirst());
 
     assertThat(wrapper.exitCode()).isEqualTo(128 + 15);
     assertThat(String.join(" ", wrapper.line("ended")))

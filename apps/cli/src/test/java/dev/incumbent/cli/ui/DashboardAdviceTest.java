@@ -283,7 +283,7 @@ class DashboardAdviceTest {
     opened.push(() -> stuck.complete(null));
     application.jobs.schedule(
         JobDefinition.onRequest("export"),
-        run -> {
+        _ -> {
           if (application.jobs.history("export", 20).size() == 20) {
             stuck.get();
           }
@@ -363,9 +363,9 @@ class DashboardAdviceTest {
             Proxy.newProxyInstance(
                 Coordinator.class.getClassLoader(),
                 new Class<?>[] {Coordinator.class},
-                (proxy, method, arguments) ->
+                (_, method, arguments) ->
                     method.getName().equals("nodes")
-                        ? List.of(insecure(client.nodes().get(0).view().orElseThrow(), counter))
+                        ? List.of(insecure(client.nodes().getFirst().view().orElseThrow(), counter))
                         : method.invoke(client, arguments));
     Output output = new Output(System.out, System.err, false, true);
     var pages = open(new Dashboard(altered, Dashboard.Settings.of(uri), output)).pages();
@@ -411,10 +411,10 @@ class DashboardAdviceTest {
     Await.until(
         () -> title + " in " + attention.get(),
         () -> found.addAll(concerns(title).filter(it -> it.toString().contains(text)).toList()));
-    for (JsonElement remedy : found.get(0).getAsJsonArray("remedies")) {
+    for (JsonElement remedy : found.getFirst().getAsJsonArray("remedies")) {
       offered.add(remedy.getAsJsonObject().get("command").getAsString());
     }
-    return found.get(0).get("detail").getAsString();
+    return found.getFirst().get("detail").getAsString();
   }
 
   private void awaitNo(String title) {

@@ -72,7 +72,7 @@ class DashboardFailuresTest {
   }
 
   private void deploy(String job) {
-    application.jobs.schedule(JobDefinition.onRequest(job), run -> {});
+    application.jobs.schedule(JobDefinition.onRequest(job), _ -> {});
   }
 
   /** Records hourly runs as the job's newest. Run 0 would be the one for {@link #NIGHT}. */

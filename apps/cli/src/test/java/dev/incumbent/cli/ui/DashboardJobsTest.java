@@ -66,7 +66,7 @@ class DashboardJobsTest {
             .containsExactly(
                 "incumbent jobs history invoices",
                 "incumbent jobs run export --for "
-                    + application.jobs.history("export", 1).get(0).scheduledFor(),
+                    + application.jobs.history("export", 1).getFirst().scheduledFor(),
                 "incumbent jobs resume export");
         assertThat(attention + ui.awaitData("election?name=job/export", "\"runs\":[{"))
             .contains("no luck", "\"runner\":\"replica\"")

@@ -84,7 +84,7 @@ class DashboardOnCallTest {
 
   /** Adds a job whose only run has failed. The first page orders these by their errors. */
   private void fail(String job) throws SQLException {
-    application.jobs.schedule(JobDefinition.onRequest(job), run -> mayEnd.get());
+    application.jobs.schedule(JobDefinition.onRequest(job), _ -> mayEnd.get());
     record(job, 1, 0, "failed", job + " is down");
   }
 
@@ -122,7 +122,7 @@ class DashboardOnCallTest {
   void aFailureStaysListedAfterASuccessAndIsOfferedUntilItsInstantSucceeds() throws Exception {
     mayEnd.complete(null);
     application.failOnce("export", "by request");
-    application.jobs.schedule(JobDefinition.onRequest("invoices"), run -> {});
+    application.jobs.schedule(JobDefinition.onRequest("invoices"), _ -> {});
     record("invoices", 7, 0, "failed", "<img src=x> password=Sesame");
     record("invoices", 8, 1, "unknown", "no result");
     record("invoices", 9, 2, "missed", "too late");
@@ -153,7 +153,7 @@ class DashboardOnCallTest {
   void jobsAreFilteredByState() throws Exception {
     fail("broken");
     for (String name : List.of("busy", "idle", "resting")) {
-      application.jobs.schedule(JobDefinition.onRequest(name), run -> mayEnd.get());
+      application.jobs.schedule(JobDefinition.onRequest(name), _ -> mayEnd.get());
     }
     application.deployAndMiss("late");
     application.jobs.runNow("busy");

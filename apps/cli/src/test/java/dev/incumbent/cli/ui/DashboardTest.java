@@ -89,7 +89,7 @@ class DashboardTest {
   void aHungReadMarksTheExportersCoordinatorAsDown() throws InterruptedException {
     Semaphore reads = new Semaphore(0);
     try (Incumbent application = Incumbent.connect("jdbc:sqlite:" + directory.resolve("e.db"))) {
-      application.lead("orders", it -> {}).finished().toCompletableFuture().join();
+      application.lead("orders", _ -> {}).finished().toCompletableFuture().join();
       Coordinator hanging =
           beforeEachRead(application.coordinator(), reads::acquireUninterruptibly);
       ElectionMonitor monitor = new ElectionMonitor(hanging, "", Duration.ofSeconds(1));
@@ -119,7 +119,7 @@ class DashboardTest {
         Proxy.newProxyInstance(
             Coordinator.class.getClassLoader(),
             new Class<?>[] {Coordinator.class},
-            (proxy, method, arguments) -> {
+            (_, method, arguments) -> {
               if (!method.getName().matches("health|capabilities")) {
                 action.run();
               }
@@ -245,7 +245,7 @@ class DashboardTest {
       try (ServerSocket raft =
           new ServerSocket(Ports.free() + 100, 1, InetAddress.getLoopbackAddress())) {
         return raft.getLocalPort() - 100;
-      } catch (IOException inUse) {
+      } catch (IOException _) {
         // Tries another pair.
       }
     }

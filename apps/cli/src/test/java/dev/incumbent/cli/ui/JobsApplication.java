@@ -36,7 +36,7 @@ final class JobsApplication implements AutoCloseable {
   void failOnce(String name, String error) {
     jobs.schedule(
         JobDefinition.onRequest(name),
-        run -> {
+        _ -> {
           if (jobs.history(name, 2).size() == 1) {
             throw new IllegalStateException(error);
           }
@@ -51,7 +51,7 @@ final class JobsApplication implements AutoCloseable {
     ZonedDateTime due = ZonedDateTime.now(ZoneOffset.UTC).plusSeconds(3);
     replica.schedule(
         JobDefinition.of(name, due.getSecond() + " * * * * *", ZoneOffset.UTC).maxAttempts(5),
-        run -> {
+        _ -> {
           throw new IllegalStateException(error);
         });
     return replica;
@@ -60,7 +60,7 @@ final class JobsApplication implements AutoCloseable {
   /** Leaves the row of an hourly job whose only replica died a day ago, before its first run. */
   void deployAndMiss(String name) throws SQLException {
     try (Jobs dead = Jobs.builder(incumbent, FencedDataSource.of(database)).build()) {
-      dead.schedule(JobDefinition.of(name, "0 4 29 2 *", ZoneOffset.UTC), run -> {});
+      dead.schedule(JobDefinition.of(name, "0 4 29 2 *", ZoneOffset.UTC), _ -> {});
     }
     long deployed = Instant.now().minus(Duration.ofDays(1)).getEpochSecond();
     execute(

@@ -29,7 +29,7 @@ final class ReleasedMongoTest {
     String id = documents.get(MongoLeaseStore.CLUSTER_KEY).getString("cluster").getValue();
 
     assertThat(MongoLeaseStore.COLLECTION).isEqualTo("incumbent_elections");
-    String nowhere = "mongodb://127.0.0.1:" + Ports.free(1).get(0);
+    String nowhere = "mongodb://127.0.0.1:" + Ports.free(1).getFirst();
     try (MongoClient client = MongoClients.create(nowhere);
         MongoLeaseStore store = new MongoLeaseStore(MongoConnection.of(client, "incumbent"))) {
       ReleasedRecords.assertOpensWhole(

@@ -30,7 +30,7 @@ final class ReleasedRedisTest {
   @ParameterizedTest
   @EnumSource(names = "V0_3")
   void opensTheKeysOfAReleasedVersion(Released release) throws Exception {
-    int port = Ports.free(1).get(0);
+    int port = Ports.free(1).getFirst();
     Path log = directory.resolve("log");
     String program = ServerProgram.REDIS.path().toString();
     Process server =

@@ -28,7 +28,7 @@ final class ReleasedZooKeeperTest {
         data(nodes, ROOT).toUtf8(),
         election -> {
           String parent = ROOT + "/" + ElectionNodes.encode(election);
-          String version = children(nodes, parent).get(0);
+          String version = children(nodes, parent).getFirst();
           return RecordNode.decode(version, data(nodes, parent + "/" + version));
         });
   }

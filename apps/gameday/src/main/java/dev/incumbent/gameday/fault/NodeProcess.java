@@ -47,7 +47,7 @@ public final class NodeProcess {
               + address
               + "; expected exactly 1");
     }
-    return found.get(0);
+    return found.getFirst();
   }
 
   private static Scope scope(String address, String host) {
@@ -63,7 +63,7 @@ public final class NodeProcess {
                       + address
                       + ": it runs on another machine, or in a network namespace that "
                       + "only root can inspect"));
-    } catch (IOException e) {
+    } catch (IOException _) {
       throw new GameDayRefusedException(
           "cannot identify the process of node " + address + ": its host name cannot be resolved");
     }
@@ -76,7 +76,7 @@ public final class NodeProcess {
       return Optional.empty();
     }
     List<ProcessEntry> processes =
-        Shell.ask(List.of("ip", "netns", "pids", namespaces.get(0)))
+        Shell.ask(List.of("ip", "netns", "pids", namespaces.getFirst()))
             .text()
             .lines()
             .flatMap(pid -> ProcessEntry.find(Long.parseLong(pid.strip())).stream())

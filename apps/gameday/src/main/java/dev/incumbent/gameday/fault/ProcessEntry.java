@@ -58,7 +58,7 @@ public record ProcessEntry(long pid, long parent, long group, long startTicks, c
     try {
       String raw = Files.readString(PROC.resolve(Long.toString(pid)).resolve("cmdline"));
       return raw.replace('\0', ' ').trim();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return "";
     }
   }
@@ -67,7 +67,7 @@ public record ProcessEntry(long pid, long parent, long group, long startTicks, c
   List<String> openFiles() {
     try (Stream<Path> files = Files.list(PROC.resolve(Long.toString(pid)).resolve("fd"))) {
       return files.flatMap(file -> link(file).stream()).toList();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return List.of();
     }
   }
@@ -75,7 +75,7 @@ public record ProcessEntry(long pid, long parent, long group, long startTicks, c
   private static Optional<String> link(Path file) {
     try {
       return Optional.of(Files.readSymbolicLink(file).toString());
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

@@ -105,7 +105,7 @@ public record UserCommand(GamedayConfig config, Process process, File log) {
       int cut = Math.max(0, text.length() - QUOTED_CHARS);
       String tail = text.substring(cut).replaceAll("[\\p{Cc}\\p{Cf}&&[^\\n]]", "?");
       return tail.isEmpty() ? "" : "; output:\n" + (cut > 0 ? "..." : "") + tail;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return "; its output cannot be read";
     }
   }

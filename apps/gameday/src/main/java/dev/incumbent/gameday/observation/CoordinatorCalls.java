@@ -16,7 +16,7 @@ public final class CoordinatorCalls {
       return call.get();
     } catch (ExecutionException e) {
       throw new CompletionException(e.getCause());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw Failure.of(FailureCode.UNAVAILABLE, "interrupted while waiting").toException();
     }

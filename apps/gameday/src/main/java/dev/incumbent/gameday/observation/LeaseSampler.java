@@ -40,7 +40,7 @@ public final class LeaseSampler implements Runnable {
         sample(requestNanos);
         Thread.sleep(PERIOD_MILLIS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -52,7 +52,7 @@ public final class LeaseSampler implements Runnable {
           .find(election, Freshness.LINEARIZABLE)
           .thenAccept(read -> read.value().ifPresent(listed -> update(listed, requestNanos)))
           .get();
-    } catch (CompletionException | java.util.concurrent.ExecutionException e) {
+    } catch (CompletionException | java.util.concurrent.ExecutionException _) {
       // The coordinator is unavailable, which the timeline's connection events show.
     }
   }

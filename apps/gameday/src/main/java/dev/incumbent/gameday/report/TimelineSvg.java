@@ -106,7 +106,7 @@ final class TimelineSvg {
     if (!lanes.containsKey(bar.candidate())) {
       return;
     }
-    int hue = hues.computeIfAbsent(bar.token(), token -> hues.size() % HUES);
+    int hue = hues.computeIfAbsent(bar.token(), _ -> hues.size() % HUES);
     double from = x(bar.span().fromNanos());
     double width = Math.max(3, x(bar.span().toNanos()) - from);
     int top = y(bar.candidate()) + (LANE - BAR) / 2;

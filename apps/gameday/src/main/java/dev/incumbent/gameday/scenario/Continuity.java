@@ -28,7 +28,7 @@ final class Continuity {
       throw new GameDayRefusedException(
           "node '" + address + "' is unknown: expected one of " + String.join(", ", known));
     }
-    return aliased.get(0);
+    return aliased.getFirst();
   }
 
   /** Checks that a majority remains without one node. */

@@ -66,7 +66,7 @@ public final class ProbeKey {
   public void delete(FencedStore.Writer writer) {
     try {
       var _ = CoordinatorCalls.await(coordinator.store().delete(writer, key, OptionalLong.empty()));
-    } catch (CompletionException e) {
+    } catch (CompletionException _) {
       // Only one small key is left behind, and the report names it.
     }
   }

@@ -19,7 +19,7 @@ class PartitionObserverTest {
   @CsvSource({"true, 20, NOT_JUDGED", "true, 21, VIOLATED", "false, 1, HELD", "false, 21, HELD"})
   void s10_aQuorumThatOutlastsTheLongestElectionTimeoutsIsAViolation(
       boolean quorum, int seconds, RuleResult.State expected) {
-    var tools = new GameDayContext.Tools(null, new Timeline(event -> {}), null, null, "key");
+    var tools = new GameDayContext.Tools(null, new Timeline(_ -> {}), null, null, "key");
     var observer = new PartitionObserver(new GameDayContext(null, null, tools), "a:1", 0);
 
     observer.update(reports(true), 0);

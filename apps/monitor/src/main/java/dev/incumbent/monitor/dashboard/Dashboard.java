@@ -157,7 +157,7 @@ public final class Dashboard implements AutoCloseable {
     Map<String, HttpPage.Route> pages = new HashMap<>();
     pages.put("/", file("index.html"));
     FILES.forEach(name -> pages.put("/" + name, file(name)));
-    pages.put("/data/attention", data((views, query) -> views.attention()));
+    pages.put("/data/attention", data((views, _) -> views.attention()));
     pages.put("/data/elections", data(DashboardViews::elections));
     pages.put(
         "/data/election",
@@ -169,7 +169,7 @@ public final class Dashboard implements AutoCloseable {
         data((views, query) ->
             new FailureViews(jobViews, views.all(), query).page(settings.prefix())));
     pages.put("/data/group", data((views, query) -> views.group(query.getOrDefault("name", ""))));
-    pages.put("/data/nodes", data((views, query) -> views.nodes(this::redact)));
+    pages.put("/data/nodes", data((views, _) -> views.nodes(this::redact)));
     return pages;
   }
 
@@ -177,7 +177,7 @@ public final class Dashboard implements AutoCloseable {
     try (InputStream in = Objects.requireNonNull(Dashboard.class.getResourceAsStream(name), name)) {
       String type = Objects.requireNonNull(TYPES.get(name.substring(name.indexOf('.') + 1)));
       HttpPage page = HttpPage.of(type, new String(in.readAllBytes(), StandardCharsets.UTF_8));
-      return query -> page;
+      return _ -> page;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -215,7 +215,7 @@ public final class Dashboard implements AutoCloseable {
     DemandPoller.Outcome outcome = electionPoller.demand();
     boolean current = outcome.current();
     Optional<String> problem =
-        outcome.problem().or(() -> monitor.overview().problem().filter(it -> current));
+        outcome.problem().or(() -> monitor.overview().problem().filter(_ -> current));
     JsonObject status = new JsonObject();
     if (settings.hasNodes()) {
       status.addProperty(

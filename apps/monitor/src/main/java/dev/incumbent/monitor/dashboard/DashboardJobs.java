@@ -49,10 +49,8 @@ final class DashboardJobs implements AutoCloseable {
     this.monitor =
         new JobMonitor(
             source,
-            source.isDefault()
-                ? problem -> {}
-                : new OutageLog(output, "the jobs", "the job database"));
-    this.jobPoller = new DemandPoller("incumbent-ui-jobs", interval, this::readJobs, it -> {});
+            source.isDefault() ? _ -> {} : new OutageLog(output, "the jobs", "the job database"));
+    this.jobPoller = new DemandPoller("incumbent-ui-jobs", interval, this::readJobs, _ -> {});
     this.runs = new DemandCache<>("incumbent-ui-runs", interval, this::read);
   }
 

@@ -30,14 +30,15 @@ record DashboardRow(
     for (ElectionHealth it : elections) {
       it.shard()
           .map(ShardName::group)
-          .or(() -> it.lockGroup().map(any -> it.entryName()))
+          .or(() -> it.lockGroup().map(_ -> it.entryName()))
           .ifPresentOrElse(
-              group -> groups.computeIfAbsent(group, name -> new ArrayList<>()).add(it),
+              group -> groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(it),
               () -> rows.add(new DashboardRow(it.name(), false, List.of(it), explain.apply(it))));
     }
     groups.forEach((name, members) -> {
       Stream<Concern> all = members.stream().flatMap(it -> explain.apply(it).stream());
-      List<Concern> causes = Concern.byCause(all, it -> it).stream().map(it -> it.get(0)).toList();
+      List<Concern> causes =
+          Concern.byCause(all, it -> it).stream().map(it -> it.getFirst()).toList();
       rows.add(new DashboardRow(name, true, members, causes));
     });
     rows.sort(Comparator.comparing(DashboardRow::name));
@@ -45,7 +46,7 @@ record DashboardRow(
   }
 
   Kind kind() {
-    Kind first = elections.get(0).kind();
+    Kind first = elections.getFirst().kind();
     return isGroup && first != Kind.STRIPE ? Kind.SHARD : first;
   }
 

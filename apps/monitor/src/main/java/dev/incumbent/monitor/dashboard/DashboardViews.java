@@ -48,7 +48,7 @@ final class DashboardViews {
   private static final int MAX_SUBJECTS = 8;
   private static final Map<String, Predicate<DashboardRow>> FILTERS =
       Map.of(
-          "all", it -> true,
+          "all", _ -> true,
           "attention", it -> !it.concerns().isEmpty(),
           "services", it -> it.kind() == Kind.SERVICE,
           "jobs", it -> it.kind() == Kind.JOB,
@@ -57,7 +57,7 @@ final class DashboardViews {
 
   private static final Map<String, Predicate<ElectionHealth>> JOB_STATES =
       Map.of(
-          "all", it -> true,
+          "all", _ -> true,
           "attention", it -> !it.problems().isEmpty(),
           "failed", it -> it.problems().contains(Problem.FAILED),
           "retrying", it -> it.problems().contains(Problem.RETRYING),
@@ -123,7 +123,7 @@ final class DashboardViews {
     counts.addProperty("concerns", otherConcerns().size() + causes.size());
     counts.addProperty(
         "critical",
-        Stream.concat(otherConcerns().stream(), causes.stream().map(it -> it.get(0).concern()))
+        Stream.concat(otherConcerns().stream(), causes.stream().map(it -> it.getFirst().concern()))
             .filter(it -> it.kind().critical)
             .count());
     return counts;
@@ -140,12 +140,12 @@ final class DashboardViews {
   private static JsonObject cause(List<Affected> all) {
     Set<String> names = new HashSet<>();
     List<Affected> affected = all.stream().filter(it -> names.add(it.row().name())).toList();
-    JsonObject object = concern(affected.get(0).concern());
+    JsonObject object = concern(affected.getFirst().concern());
     object.addProperty("affected", affected.size());
     object.addProperty(
         "dueAtMillis",
         affected.stream()
-            .filter(it -> it.concern().kind() == all.get(0).concern().kind())
+            .filter(it -> it.concern().kind() == all.getFirst().concern().kind())
             .flatMap(it -> it.concern().dueAt().stream())
             .min(Comparator.naturalOrder())
             .map(Instant::toEpochMilli)
@@ -177,16 +177,16 @@ final class DashboardViews {
     JsonObject view =
         page(
             query,
-            jobs.stream().filter(it -> state.test(it.elections().get(0))).toList(),
+            jobs.stream().filter(it -> state.test(it.elections().getFirst())).toList(),
             it -> {
-              shown.add(it.elections().get(0));
+              shown.add(it.elections().getFirst());
               return row(it);
             });
     addRuns.accept(view, shown);
     JsonObject counts = new JsonObject();
     JOB_STATES.forEach((name, test) ->
         counts.addProperty(
-            name, jobs.stream().map(it -> it.elections().get(0)).filter(test).count()));
+            name, jobs.stream().map(it -> it.elections().getFirst()).filter(test).count()));
     view.add("states", counts);
     return view;
   }
@@ -282,7 +282,7 @@ final class DashboardViews {
       row.add("owners", owners);
       return row;
     }
-    ElectionHealth it = from.elections().get(0);
+    ElectionHealth it = from.elections().getFirst();
     row.addProperty("kind", Output.word(it.kind()));
     row.addProperty("leader", leader(it).orElse(null));
     row.addProperty("token", it.leader().map(holder -> holder.token().value()).orElse(null));
@@ -327,7 +327,7 @@ final class DashboardViews {
         view.add("row", row(it));
         view.add("shards", array(it.shards().stream().map(DashboardViews::shard)));
         it.elections()
-            .get(0)
+            .getFirst()
             .lockGroup()
             .map(group -> Remedy.of("", "show", group, "--key <key>").command())
             .ifPresent(command -> view.addProperty("findKey", command));

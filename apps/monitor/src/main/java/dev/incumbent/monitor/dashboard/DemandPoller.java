@@ -66,7 +66,7 @@ final class DemandPoller implements AutoCloseable {
         outcome = new Outcome(true, problem);
         TimeUnit.NANOSECONDS.sleep(Math.max(interval.toNanos(), System.nanoTime() - start));
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -272,7 +272,7 @@ record ElectionConcerns(
         election.recentFailures(now).stream()
             .findFirst()
             .flatMap(JobRecord::runOf)
-            .filter(it -> election.kind() == Kind.SERVICE)
+            .filter(_ -> election.kind() == Kind.SERVICE)
             .filter(it -> it.result() == PeriodicRun.Result.FAILED);
     if (failed.isEmpty()) {
       return concern(
@@ -285,7 +285,7 @@ record ElectionConcerns(
                   "incumbent doctor --ttl <ttl>"));
     }
     OptionalInt code = failed.get().exitCode();
-    String error = ServiceErrors.of(election.recentFailures(now).get(0)).orElse("an exception");
+    String error = ServiceErrors.of(election.recentFailures(now).getFirst()).orElse("an exception");
     return concern(
         Problem.FLAPPING,
         "The leader has failed %s, most recently with %s."

@@ -78,9 +78,9 @@ public final class ElectionMetrics {
         .limit(MAX_UNREADABLE)
         .forEach(it -> new ElectionMetrics(text, it.getKey()).addUnreadable(it.getValue()));
     HealthReport report =
-        overview.report().filter(it -> overview.problem().isEmpty()).orElse(HealthReport.EMPTY);
+        overview.report().filter(_ -> overview.problem().isEmpty()).orElse(HealthReport.EMPTY);
     Optional<TimedRead<JobInfo>> table =
-        jobs.read().filter(it -> jobs.problem().isEmpty() && overview.problem().isEmpty());
+        jobs.read().filter(_ -> jobs.problem().isEmpty() && overview.problem().isEmpty());
     List<ElectionHealth> elections = report.withTable(table, prefix);
     boolean isMissing =
         table.isEmpty() && elections.stream().anyMatch(ElectionHealth::hasUnknownRuns);
@@ -89,7 +89,7 @@ public final class ElectionMetrics {
         "0 if the job table cannot be read, or if there are jobs whose table was not named.",
         jobs.problem().isPresent() || isMissing ? 0 : 1);
     for (List<ElectionHealth> entry : LockEntry.fold(elections, ElectionHealth::entryName)) {
-      new ElectionMetrics(text, entry.get(0).entryName()).add(entry, report.at());
+      new ElectionMetrics(text, entry.getFirst().entryName()).add(entry, report.at());
     }
     return text;
   }
@@ -105,7 +105,7 @@ public final class ElectionMetrics {
 
   /** Adds one election, or a lock group as if it were one. */
   private void add(List<ElectionHealth> entry, Instant at) {
-    ElectionHealth first = entry.get(0);
+    ElectionHealth first = entry.getFirst();
     Optional<LockEntry> lock = LockEntry.of(entry, at);
     String group = first.shard().map(ShardName::group).or(first::lockGroup).orElse("");
     if (first.lockGroup().isPresent()) {

@@ -47,7 +47,7 @@ public record CronTimes(CronSchedule schedule, Instant start) implements JobSche
     try {
       var _ = ZoneId.of(id);
       return true;
-    } catch (DateTimeException e) {
+    } catch (DateTimeException _) {
       return false;
     }
   }
@@ -57,7 +57,7 @@ public record CronTimes(CronSchedule schedule, Instant start) implements JobSche
     try {
       CronSchedule schedule = CronSchedule.parseStored(expression, zone);
       return Optional.of(new CronTimes(adjustedForDst ? schedule.adjustForDst() : schedule, start));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

@@ -260,7 +260,7 @@ public record ElectionHealth(
    */
   public Instant timeOfFailure(PeriodicRun run) {
     boolean isContinuous = kind == Kind.SERVICE || kind == Kind.SHARD;
-    return run.start().plus(run.duration().filter(it -> isContinuous).orElse(Duration.ZERO));
+    return run.start().plus(run.duration().filter(_ -> isContinuous).orElse(Duration.ZERO));
   }
 
   /** A failed service releases its election cleanly, but that still counts as unplanned. */
@@ -303,7 +303,7 @@ public record ElectionHealth(
 
   /** The holder, unless it has not renewed for its TTL. */
   public Optional<ElectionView.Holder> leader() {
-    return view().holder().filter(it -> !listed.isOverdue());
+    return view().holder().filter(_ -> !listed.isOverdue());
   }
 
   /** The time since the live leader's grant; zero without one. */
@@ -325,12 +325,12 @@ public record ElectionHealth(
   /** The age of the holder's last renewal, even if overdue; empty if there is none or unknown. */
   public Optional<Duration> renewalAge() {
     if (listed.renewalAgeMillis().isPresent()) {
-      return view().holder().map(it -> Duration.ofMillis(listed.renewalAgeMillis().getAsLong()));
+      return view().holder().map(_ -> Duration.ofMillis(listed.renewalAgeMillis().getAsLong()));
     }
     // The built-in cluster reports what is left of the lease instead.
     return view()
         .holder()
-        .filter(it -> listed.leaseLeftMillis() >= 0)
+        .filter(_ -> listed.leaseLeftMillis() >= 0)
         .map(it -> Duration.ofMillis(Math.max(0, it.ttlMillis() - listed.leaseLeftMillis())));
   }
 

@@ -43,7 +43,7 @@ public final class ElectionJobs {
             Optional.of(due.isAfter(now) || !followsClock ? due : schedule.nextStart(now))
                 .filter(it -> !paused && it.isAfter(now)),
             Optional.of(due).filter(now::isAfter),
-            election.leader().filter(it -> isOwed).map(it -> it.candidate().value()),
+            election.leader().filter(_ -> isOwed).map(it -> it.candidate().value()),
             (status.isFailed() ? status.lastFailure() : status.lastSuccess())
                 .map(ElectionJobs::outcome),
             status.lastSuccess().map(PeriodicRun::start),

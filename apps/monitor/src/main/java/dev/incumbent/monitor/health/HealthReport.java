@@ -44,7 +44,7 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
 
   /** Judges the elections as they were listed. */
   public static HealthReport of(List<Elections.Listed> listing, Instant at) {
-    return EMPTY.next(listing, at, name -> false);
+    return EMPTY.next(listing, at, _ -> false);
   }
 
   /**
@@ -102,7 +102,7 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
       if (isExpected.test(name)) {
         all.computeIfAbsent(name, it -> ElectionHealth.of(vacant(it), JobStatus.NONE, false, at));
       }
-      all.computeIfPresent(name, (key, it) -> it.withRow(job, jobsAt, at));
+      all.computeIfPresent(name, (_, it) -> it.withRow(job, jobsAt, at));
     }
     return List.copyOf(all.values());
   }

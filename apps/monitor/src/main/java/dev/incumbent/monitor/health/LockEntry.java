@@ -50,7 +50,7 @@ public record LockEntry(String name, List<ElectionHealth> elections, Instant now
 
   /** Empty for a named lock. */
   public Optional<String> group() {
-    return elections.get(0).lockGroup();
+    return elections.getFirst().lockGroup();
   }
 
   /** An election without candidates that stands for the whole entry. */

@@ -33,7 +33,7 @@ public record RecentError(String text, Instant at) {
                     .view()
                     .conditions()
                     .failedPromotion()
-                    .filter(it -> election.problems().contains(ElectionHealth.Problem.BLOCKED))
+                    .filter(_ -> election.problems().contains(ElectionHealth.Problem.BLOCKED))
                     .map(Conditions.FailedPromotion::detail));
     return Stream.of(
             current.map(it -> new RecentError(it, now)).stream(),
@@ -53,8 +53,8 @@ public record RecentError(String text, Instant at) {
 
   private static Optional<RecentError> of(RunRecord run) {
     return Optional.of(new RecentError(run.detail(), run.finishedAt().orElse(run.startedAt())))
-        .filter(it -> run.failures() > 0 && run.state() != RunState.SUCCEEDED)
-        .filter(it -> !run.isCancelled());
+        .filter(_ -> run.failures() > 0 && run.state() != RunState.SUCCEEDED)
+        .filter(_ -> !run.isCancelled());
   }
 
   /**

@@ -115,7 +115,7 @@ public final class ElectionMonitor {
       if (!read.value().more() || page.isEmpty()) {
         return pages;
       }
-      after = page.get(page.size() - 1).view().election().value();
+      after = page.getLast().view().election().value();
     }
   }
 

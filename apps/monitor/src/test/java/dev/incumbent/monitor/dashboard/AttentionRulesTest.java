@@ -35,7 +35,7 @@ class AttentionRulesTest {
   }
 
   private static String command(Listing listing) {
-    return listing.concerns().get(0).remedies().get(0).command();
+    return listing.concerns().getFirst().remedies().getFirst().command();
   }
 
   private static Listing healthy() {
@@ -46,7 +46,7 @@ class AttentionRulesTest {
   void l12_theMarkOfACronTickIsNoSuccessOfAService() {
     Listing marked = healthy().completed();
     ElectionHealth health =
-        HealthReport.of(List.of(marked.listed()), Instant.EPOCH).elections().get(0);
+        HealthReport.of(List.of(marked.listed()), Instant.EPOCH).elections().getFirst();
 
     assertThat(kinds(marked)).isEmpty();
     assertThat(health.kind()).isEqualTo(ElectionHealth.Kind.SERVICE);
@@ -79,7 +79,7 @@ class AttentionRulesTest {
   @Test
   void aReplicaThatWaitsForTheOldLeaseIsNotToldToStart() {
     for (String name : List.of("orders", "mail/shard/0")) {
-      Concern concern = new Listing(name).led(5_001).standby().concerns().get(0);
+      Concern concern = new Listing(name).led(5_001).standby().concerns().getFirst();
 
       assertThat(concern.detail()).endsWith("bert is waiting for the old lease of 5s to end.");
       assertThat(concern.remedies().toString()).doesNotContain("Start");
@@ -94,14 +94,16 @@ class AttentionRulesTest {
     LeaseWaits waits = LeaseWaits.NONE.next(read, Listing.NOW).next(read, later);
 
     assertThat(
-            new ElectionConcerns(read.get(0), Optional.empty(), waits, later).concerns().toString())
+            new ElectionConcerns(read.getFirst(), Optional.empty(), waits, later)
+                .concerns()
+                .toString())
         .contains("Start or reconnect a replica");
     assertThat(waits.isWaiting(listing.standby("carl").health(), later)).isTrue();
   }
 
   @Test
   void offersNoDeletionWhileAHolderMayOnlyBeCutOff() {
-    Concern concern = new Listing("orders").led(5_001).concerns().get(0);
+    Concern concern = new Listing("orders").led(5_001).concerns().getFirst();
 
     assertThat(concern.detail()).endsWith("is dead or cut off.");
     assertThat(concern.remedies())
@@ -174,7 +176,7 @@ class AttentionRulesTest {
       job.ended(EndReason.RESIGNED, ofMinutes(i), exited(3));
     }
     assertThat(kinds(service)).containsExactly(Kind.FLAPPING);
-    assertThat(service.concerns().get(0).detail()).contains("exit code 3");
+    assertThat(service.concerns().getFirst().detail()).contains("exit code 3");
     assertThat(kinds(lock)).isEmpty();
     assertThat(kinds(job)).isEmpty();
   }
@@ -189,7 +191,7 @@ class AttentionRulesTest {
 
     for (Listing listing : List.of(service, new Listing("mail/member/0").metadata(report))) {
       assertThat(kinds(listing.led(1))).containsExactly(Kind.FAILING);
-      assertThat(listing.concerns().get(0).detail())
+      assertThat(listing.concerns().getFirst().detail())
           .isEqualTo("no [broker] at address=100% password=***");
     }
     assertThat(HealthOutput.full(service.health()))
@@ -282,7 +284,7 @@ class AttentionRulesTest {
 
   @Test
   void leavesTheDueTimeForThePageToFormat() {
-    Concern overdue = hourlyJob(Result.SUCCEEDED, Duration.ofHours(5)).concerns().get(0);
+    Concern overdue = hourlyJob(Result.SUCCEEDED, Duration.ofHours(5)).concerns().getFirst();
     assertThat(overdue.dueAt()).contains(Listing.NOW.minus(Duration.ofHours(4)));
     assertThat(overdue.detail()).doesNotContain("2026");
   }

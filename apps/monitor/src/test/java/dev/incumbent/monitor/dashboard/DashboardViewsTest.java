@@ -69,7 +69,7 @@ class DashboardViewsTest {
 
     assertThat(values(view, "concerns", "affected")).containsExactly("2");
     assertThat(values(view, "concerns", "title")).containsExactly("No leader");
-    assertThat(values(view, "concerns", "detail").get(0)).endsWith("No space left on device");
+    assertThat(values(view, "concerns", "detail").getFirst()).endsWith("No space left on device");
   }
 
   @Test

@@ -65,8 +65,8 @@ class JobRulesTest {
         1,
         failures,
         at,
-        Optional.of(at).filter(it -> state != RunState.RUNNING),
-        Optional.of(at.plus(ofMinutes(5))).filter(it -> state == RunState.RETRYING),
+        Optional.of(at).filter(_ -> state != RunState.RUNNING),
+        Optional.of(at.plus(ofMinutes(5))).filter(_ -> state == RunState.RETRYING),
         "anna",
         7,
         failures == 0 ? "" : "x".repeat(1_000));
@@ -79,7 +79,7 @@ class JobRulesTest {
   private static List<Concern> concerns(JobInfo job, Listing election, Instant electionReadAt) {
     HealthReport report = HealthReport.of(List.of(election.listed()), electionReadAt);
     return new ElectionConcerns(
-            report.withJobs(List.of(job), Listing.NOW, name -> false).get(0),
+            report.withJobs(List.of(job), Listing.NOW, _ -> false).getFirst(),
             Optional.of(SOURCE),
             Listing.NOW)
         .concerns();
@@ -92,10 +92,10 @@ class JobRulesTest {
   @Test
   void aRunThatHasNotStartedIsOverdueAfterAMinute() {
     assertThat(kinds(job(HOURLY, ofSeconds(60), false, null), election())).isEmpty();
-    Concern overdue = concerns(job(HOURLY, ofSeconds(61), false, null), election()).get(0);
+    Concern overdue = concerns(job(HOURLY, ofSeconds(61), false, null), election()).getFirst();
     assertThat(overdue.kind()).isEqualTo(Kind.OVERDUE);
     assertThat(overdue.dueAt()).contains(Listing.NOW.minusSeconds(61));
-    assertThat(overdue.remedies().get(0).command())
+    assertThat(overdue.remedies().getFirst().command())
         .isEqualTo("incumbent jobs history invoices --user 'o'\\''brien' --url <jdbc-url>");
   }
 
@@ -113,7 +113,7 @@ class JobRulesTest {
         .flatMap(Concern::remedies)
         .noneMatch(it -> it.command().contains("remove") || it.command().contains("--ttl"));
     Listing retired = election().ended(EndReason.RESIGNED, ofHours(1), "error: long ago");
-    assertThat(concerns(late, retired).get(0).remedies())
+    assertThat(concerns(late, retired).getFirst().remedies())
         .anyMatch(it -> it.command().contains("remove"));
   }
 
@@ -201,7 +201,7 @@ class JobRulesTest {
   @Test
   void shortensALongError() {
     JobInfo failed = job(HOURLY, ZERO, true, run(RunState.FAILED, ZERO, 1));
-    assertThat(concerns(failed, election()).get(0).detail())
+    assertThat(concerns(failed, election()).getFirst().detail())
         .isEqualTo("The latest run on anna failed: " + "x".repeat(300) + "…");
   }
 
@@ -210,14 +210,18 @@ class JobRulesTest {
     RunRecord failed = run(RunState.FAILED, ofMinutes(9), 1);
     assertThat(
             concerns(job(HOURLY, ZERO, true, failed), election())
-                .get(0)
+                .getFirst()
                 .remedies()
-                .get(0)
+                .getFirst()
                 .command())
         .startsWith("incumbent jobs run invoices --for " + failed.scheduledFor());
     RunRecord later = run(RunState.RUNNING, ZERO, 0);
     assertThat(
-            concerns(job(HOURLY, ZERO, true, later), election()).get(0).remedies().get(0).command())
+            concerns(job(HOURLY, ZERO, true, later), election())
+                .getFirst()
+                .remedies()
+                .getFirst()
+                .command())
         .startsWith("incumbent jobs history invoices");
   }
 
@@ -233,7 +237,7 @@ class JobRulesTest {
 
   private static String remedy(RunRecord listed, RunRecord latest) {
     List<JobInfo> table = List.of(job(HOURLY, ZERO, false, latest));
-    var job = HealthReport.EMPTY.withJobs(table, Listing.NOW, name -> true).get(0);
+    var job = HealthReport.EMPTY.withJobs(table, Listing.NOW, _ -> true).getFirst();
     return new ElectionConcerns(job, Optional.of(SOURCE), Listing.NOW)
         .remedy(listed, List.of())
         .command();

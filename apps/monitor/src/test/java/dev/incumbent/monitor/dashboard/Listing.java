@@ -126,7 +126,7 @@ final class Listing {
   }
 
   ElectionHealth health() {
-    return judge(List.of(this)).get(0);
+    return judge(List.of(this)).getFirst();
   }
 
   List<Concern> concerns() {
@@ -135,7 +135,7 @@ final class Listing {
 
   static List<ElectionHealth> judge(List<Listing> listings) {
     return HealthReport.EMPTY
-        .next(listings.stream().map(Listing::listed).toList(), NOW, name -> true)
+        .next(listings.stream().map(Listing::listed).toList(), NOW, _ -> true)
         .withTable(Optional.empty(), "");
   }
 

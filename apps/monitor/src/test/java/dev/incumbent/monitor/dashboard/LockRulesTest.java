@@ -91,7 +91,7 @@ class LockRulesTest {
             lock(name).heldFor(Duration.ofSeconds(61)),
             lock(name).heldFor(Duration.ofSeconds(11)).standby())) {
       assertThat(it.health().problems()).containsExactly(Problem.LONG_HOLD);
-      assertThat(it.concerns().get(0).remedies().get(1).command())
+      assertThat(it.concerns().getFirst().remedies().get(1).command())
           .isEqualTo("incumbent revoke " + name + " --token 7");
     }
   }
@@ -109,7 +109,7 @@ class LockRulesTest {
   void namesTheKeyOfALongHoldOnOneLine() {
     Listing stuck = lock("orders/lock/029406").metadata(LockNames.metadata("%s 42\n").toUtf8());
 
-    assertThat(stuck.heldFor(Duration.ofHours(1)).concerns().get(0).detail())
+    assertThat(stuck.heldFor(Duration.ofHours(1)).concerns().getFirst().detail())
         .contains("has held key '%s 42", "' (orders/lock/029406)")
         .doesNotContain("\n");
   }

@@ -35,7 +35,7 @@ class ScheduleParsingTest {
   }
 
   private static HealthReport next(HealthReport last, Listing job, Instant at) {
-    return last.next(List.of(job.listed()), at, name -> true);
+    return last.next(List.of(job.listed()), at, _ -> true);
   }
 
   @Test
@@ -44,7 +44,7 @@ class ScheduleParsingTest {
     JobStatus status =
         JobRecord.statusOf(
             job(NIGHTLY).listed().view(),
-            (expression, zone, adjusted, start) -> {
+            (expression, zone, _, start) -> {
               parsed.add(expression);
               return Optional.of(new CronTimes(CronSchedule.parse(expression, zone), start));
             },
@@ -72,11 +72,11 @@ class ScheduleParsingTest {
   void judgesAnUnchangedElectionAgainWithoutParsingIt() {
     HealthReport first = next(HealthReport.EMPTY, job(NIGHTLY), Listing.NOW);
     HealthReport later = next(first, job(NIGHTLY), Listing.NOW.plus(Duration.ofDays(2)));
-    ElectionHealth served = later.withTable(Optional.empty(), "").get(0);
+    ElectionHealth served = later.withTable(Optional.empty(), "").getFirst();
 
-    assertThat(first.elections().get(0).problems()).isEmpty();
+    assertThat(first.elections().getFirst().problems()).isEmpty();
     assertThat(served.problems()).containsExactly(ElectionHealth.Problem.OVERDUE);
-    assertThat(served.records()).isSameAs(first.elections().get(0).records());
+    assertThat(served.records()).isSameAs(first.elections().getFirst().records());
   }
 
   @ParameterizedTest
@@ -89,11 +89,11 @@ class ScheduleParsingTest {
                 EndReason.RESIGNED,
                 Duration.ZERO,
                 "[job " + schedule + " bad=9,1,1,FAILED, tries=1,9]");
-    JobStatus later = next(first, failed, Listing.NOW).elections().get(0).records();
+    JobStatus later = next(first, failed, Listing.NOW).elections().getFirst().records();
 
     assertThat(later.isFailed()).isTrue();
     assertThat(later.schedule())
-        .containsSame(first.elections().get(0).records().schedule().orElseThrow());
+        .containsSame(first.elections().getFirst().records().schedule().orElseThrow());
   }
 
   @Test
@@ -101,8 +101,8 @@ class ScheduleParsingTest {
     HealthReport first = next(HealthReport.EMPTY, job(NIGHTLY), Listing.NOW);
     HealthReport changed = next(first, job("every=60000"), Listing.NOW);
 
-    assertThat(changed.elections().get(0).job().orElseThrow().schedule()).isEqualTo("every 1m");
-    assertThat(next(changed, job(NIGHTLY), Listing.NOW).elections().get(0).records())
-        .isNotSameAs(first.elections().get(0).records());
+    assertThat(changed.elections().getFirst().job().orElseThrow().schedule()).isEqualTo("every 1m");
+    assertThat(next(changed, job(NIGHTLY), Listing.NOW).elections().getFirst().records())
+        .isNotSameAs(first.elections().getFirst().records());
   }
 }

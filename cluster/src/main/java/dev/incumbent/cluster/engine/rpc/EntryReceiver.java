@@ -85,7 +85,7 @@ final class EntryReceiver {
       before = written(other -> !other.equals(batch));
     }
     return taken
-        .whenComplete((reply, error) -> end(batch))
+        .whenComplete((_, _) -> end(batch))
         .thenCombine(before, (reply, _) -> reply)
         .thenCompose(reply -> flushed(log, last, reply));
   }
@@ -173,7 +173,7 @@ final class EntryReceiver {
     TermIndex included = TermIndex.valueOf(lastPiece.getSnapshotChunk().getTermIndex());
     RaftLog log = log(lastPiece.getServerRequest());
     synchronized (turn) {
-      await(written(batch -> true), boundNanos);
+      await(written(_ -> true), boundNanos);
       TermIndex last = log.getLastEntryTermIndex();
       if (last != null) {
         // Entries that this node wrote as leader belong to no batch.
@@ -224,13 +224,13 @@ final class EntryReceiver {
   private CompletableFuture<Long> endAt(RaftLog log, long last) {
     Batch cut = new Batch(true, new CompletableFuture<>());
     inFlight.add(cut);
-    return log.truncate(last + 1).whenComplete((index, error) -> end(cut));
+    return log.truncate(last + 1).whenComplete((_, _) -> end(cut));
   }
 
   private static void await(CompletableFuture<?> written, long nanos) throws IOException {
     try {
       written.get(nanos, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");
     } catch (ExecutionException | TimeoutException e) {

@@ -82,7 +82,7 @@ final class PeerAuthenticator implements AutoCloseable {
 
   private PeerConnection secure(SocketChannel socket, TlsChannel tls) throws IOException {
     try {
-      var _ = security.authenticate(tls, true, why -> PeerSockets.closeQuietly(socket));
+      var _ = security.authenticate(tls, true, _ -> PeerSockets.closeQuietly(socket));
       return PeerConnection.of(socket, tls);
     } catch (SSLException e) {
       PeerFrame.failure(PeerFrame.NO_CALL, e.getMessage()).writeTo(tls);

@@ -65,7 +65,7 @@ final class PeerConversation implements Runnable {
       while (true) {
         serve(PeerFrame.read(in, maxBody));
       }
-    } catch (EOFException e) {
+    } catch (EOFException _) {
       LOG.log(System.Logger.Level.DEBUG, "A peer closed its connection");
     } catch (IOException e) {
       LOG.log(System.Logger.Level.DEBUG, "A connection from a peer ended: {0}", e.getMessage());
@@ -158,7 +158,7 @@ final class PeerConversation implements Runnable {
     writing.lock();
     try {
       answer.writeTo(out);
-    } catch (IOException e) {
+    } catch (IOException _) {
       close();
     } finally {
       writing.unlock();

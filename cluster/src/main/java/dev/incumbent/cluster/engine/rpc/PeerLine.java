@@ -157,7 +157,7 @@ final class PeerLine implements Closeable {
     writing.lock();
     try {
       frame.writeTo(connection.out());
-    } catch (IOException e) {
+    } catch (IOException _) {
       PeerSockets.closeQuietly(connection.socket());
     } finally {
       writing.unlock();
@@ -170,7 +170,7 @@ final class PeerLine implements Closeable {
         try {
           try {
             converse(endpoint.security().hasTls());
-          } catch (PlainPeerException e) {
+          } catch (PlainPeerException _) {
             converse(false);
           }
         } catch (IOException | RuntimeException | Error e) {
@@ -180,7 +180,7 @@ final class PeerLine implements Closeable {
           }
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       // Only close() interrupts.
     }
     failOpen(new IOException("closed"));
@@ -209,7 +209,7 @@ final class PeerLine implements Closeable {
   }
 
   private PeerConnection secure(SocketChannel channel) throws IOException {
-    TlsChannel tls = endpoint.security().connect(channel, why -> PeerSockets.closeQuietly(channel));
+    TlsChannel tls = endpoint.security().connect(channel, _ -> PeerSockets.closeQuietly(channel));
     heardNanos = System.nanoTime();
     return PeerConnection.of(channel, tls);
   }

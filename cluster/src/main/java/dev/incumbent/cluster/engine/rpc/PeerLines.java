@@ -39,7 +39,7 @@ final class PeerLines implements Closeable {
   CompletableFuture<byte[]> callQuickly(PeerFrame.Kind kind, byte[] body, long timeoutMillis) {
     return quick
         .call(kind, body, timeoutMillis)
-        .whenComplete((reply, error) -> {
+        .whenComplete((_, error) -> {
           if (error == null) {
             failures.succeeded();
           } else {

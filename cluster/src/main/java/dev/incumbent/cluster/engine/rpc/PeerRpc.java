@@ -253,7 +253,7 @@ final class PeerRpc extends RaftServerRpcWithProxy<PeerLines, PeerProxyMap<PeerL
   static <T> T await(CompletableFuture<T> answer) throws IOException {
     try {
       return answer.get();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");
     } catch (ExecutionException e) {

@@ -56,7 +56,7 @@ final class SnapshotSender {
     appender.getFollower().updateLastRpcSendTime(false);
     CompletableFuture<InstallSnapshotReplyProto> next = rpc.install(pieces.next());
     answer = Optional.of(next);
-    var _ = next.whenComplete((reply, error) -> onAnswer.run());
+    var _ = next.whenComplete((_, _) -> onAnswer.run());
     return true;
   }
 

@@ -55,7 +55,7 @@ class PeerAuthenticatorTest {
         SocketChannel socket = listener.accept();
         Daemon.thread("test-echo", () -> echo(authenticator, socket)).start();
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The test is over.
     }
   }
@@ -66,7 +66,7 @@ class PeerAuthenticatorTest {
       while (true) {
         PeerFrame.read(connection.in(), MAX_BODY).writeTo(connection.out());
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The peer sees the connection end.
     }
   }
@@ -165,7 +165,7 @@ class PeerAuthenticatorTest {
   private PeerConnection secure(Path credential) throws IOException {
     TransportSecurity security = closeLater(TestCredentials.client(credential));
     SocketChannel socket = connect();
-    return PeerConnection.of(socket, security.connect(socket, why -> {}));
+    return PeerConnection.of(socket, security.connect(socket, _ -> {}));
   }
 
   private SocketChannel connect() throws IOException {

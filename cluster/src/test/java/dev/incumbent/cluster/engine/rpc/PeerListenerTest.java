@@ -28,7 +28,7 @@ class PeerListenerTest {
         new PeerListener(
             socket,
             task -> Daemon.thread("test-peers", task),
-            channel -> {
+            _ -> {
               taken.incrementAndGet();
               throw new OutOfMemoryError("made up");
             });

@@ -49,7 +49,7 @@ final class AclToken {
     try (InputStream in = Files.newInputStream(file)) {
       String token = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8).strip();
       return Optional.of(token).filter(AclToken::isValid);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

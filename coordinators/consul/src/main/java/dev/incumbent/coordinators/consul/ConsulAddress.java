@@ -85,7 +85,7 @@ record ConsulAddress(
         "consul://" + at + "/" + prefix,
         token(settings, variable(environment, ConsulProvider.TOKEN), place),
         variable(environment, ConsulProvider.TOKEN_FILE)
-            .filter(it -> !settings.containsKey("token"))
+            .filter(_ -> !settings.containsKey("token"))
             .map(Path::of),
         trust(settings, place),
         datacenter(settings, place));
@@ -126,7 +126,7 @@ record ConsulAddress(
 
   private static Optional<SSLContext> trust(Map<String, String> settings, String place) {
     try {
-      return findTlsFile(settings).map(file -> TlsFiles.context(settings));
+      return findTlsFile(settings).map(_ -> TlsFiles.context(settings));
     } catch (IllegalArgumentException e) {
       throw refused(place, String.valueOf(e.getMessage()));
     }

@@ -161,7 +161,7 @@ final class ConsulAgent {
         http.start(request.build(), BodyHandlers.ofString(), within);
     try {
       return reply(answer.get());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for the response");
     } catch (ExecutionException e) {
@@ -189,7 +189,7 @@ final class ConsulAgent {
         response
             .headers()
             .firstValue("Retry-After")
-            .or(() -> Optional.of("").filter(none -> status == TOO_MANY_REQUESTS))
+            .or(() -> Optional.of("").filter(_ -> status == TOO_MANY_REQUESTS))
             .map(it -> RetryAfter.parse(it, Instant.now())));
   }
 

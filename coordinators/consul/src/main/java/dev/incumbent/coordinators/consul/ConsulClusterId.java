@@ -34,7 +34,7 @@ final class ConsulClusterId {
     this.elections = elections;
     this.id =
         new StoredClusterId(
-            (found, known) -> replaced("has id " + found),
+            (found, _) -> replaced("has id " + found),
             () -> replaced("was deleted"),
             () -> agent.unavailable("key '" + key + "' was just deleted"));
   }
@@ -104,7 +104,7 @@ final class ConsulClusterId {
       return reply.isFound()
           ? Optional.of(KeptRecord.of(reply.body()).cluster())
           : Optional.empty();
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       // Reported when that election is read.
       return Optional.empty();
     }

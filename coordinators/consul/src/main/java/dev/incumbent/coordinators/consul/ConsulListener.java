@@ -81,7 +81,7 @@ final class ConsulListener {
           LOG.log(Level.DEBUG, "the watch failed; polling until it is restarted", e);
         }
       } while (!closed.await(takeRetryMillis(), TimeUnit.MILLISECONDS));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

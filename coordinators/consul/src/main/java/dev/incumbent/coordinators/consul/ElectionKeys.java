@@ -101,7 +101,7 @@ final class ElectionKeys {
     try {
       ElectionName election = new ElectionName(bytes.toString(StandardCharsets.UTF_8));
       return Optional.of(election).filter(it -> of(it).equals(key));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

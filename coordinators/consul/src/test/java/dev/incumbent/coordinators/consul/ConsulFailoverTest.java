@@ -28,7 +28,7 @@ final class ConsulFailoverTest {
       try (Coordinator two = Leading.connect(follower.url(), TTL)) {
         Leadership first = Leading.within(Leading.lead(one, "a"));
         CompletableFuture<Leadership> next =
-            Leading.lead(two, "b", it -> assertThat(first.remaining()).isZero());
+            Leading.lead(two, "b", _ -> assertThat(first.remaining()).isZero());
         Leading.awaitQueue(one);
 
         leader.stop();

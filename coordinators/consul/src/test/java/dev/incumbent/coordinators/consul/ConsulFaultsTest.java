@@ -40,7 +40,7 @@ final class ConsulFaultsTest extends StoreFaultsKit {
     return StoreUnderFaults.of(servers, Duration.ofSeconds(6))
         .failingOverBy(servers::failOver)
         .deletedBy(election -> servers.first().delete(ConsulServer.PREFIX, election))
-        .restoredBy(election -> {
+        .restoredBy(_ -> {
           Path backup = servers.first().save();
           return () -> servers.first().restore(backup);
         })

@@ -125,7 +125,7 @@ final class ConsulProxyTest {
   @Test
   void theBlockingQueryWaitsForRetryAfter() throws Exception {
     ownStatus = 429;
-    store.onChange(election -> {});
+    store.onChange(_ -> {});
     Leading.awaitThat("it asks again", () -> answeredNanos.size() >= 2);
     assertThat(Duration.ofNanos(answeredNanos.get(1) - answeredNanos.get(0)))
         .isGreaterThanOrEqualTo(Duration.ofSeconds(2));
@@ -136,7 +136,7 @@ final class ConsulProxyTest {
     try (Coordinator ours = Leading.connect("consul://127.0.0.1:" + proxy.getAddress().getPort())) {
       Leadership leadership = Leading.next(Leading.leaderships(ours, "ours"));
       throttlesListings = true;
-      var unused = ours.elections().list("", "", 1, Freshness.LINEARIZABLE);
+      var _ = ours.elections().list("", "", 1, Freshness.LINEARIZABLE);
       Leading.awaitThat("the listing is throttled", () -> throttledListings.get() > 0);
       Duration longerThanTheLease = Duration.ofSeconds(Leading.TTL_SECONDS + 2);
       assertThat(leadership.stopSignal().await(longerThanTheLease)).as("stopped").isFalse();

@@ -164,7 +164,7 @@ final class ConsulServer implements StoreServer {
         if (call("GET", "/v1/kv/any?keys&consistent", "").status() < 500) {
           return;
         }
-      } catch (IOException e) {
+      } catch (IOException _) {
         // It does not listen yet.
       }
       TimeUnit.MILLISECONDS.sleep(50);

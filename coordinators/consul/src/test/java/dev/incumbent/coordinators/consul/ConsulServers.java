@@ -16,7 +16,7 @@ final class ConsulServers implements StoreServer {
   }
 
   ConsulServer first() {
-    return servers.get(0);
+    return servers.getFirst();
   }
 
   /** Kills the leader, and starts it again once another leads. */

@@ -245,7 +245,7 @@ final class DynamoLeaseStore implements LeaseStore {
       Map<String, AttributeValue> item, String name, Function<AttributeValue, @Nullable T> type) {
     try {
       return Optional.ofNullable(item.get(name)).map(type).orElseThrow();
-    } catch (NoSuchElementException | NumberFormatException e) {
+    } catch (NoSuchElementException | NumberFormatException _) {
       String key = item.getOrDefault(DynamoTable.SORT_KEY, fromS("")).s();
       String why = "item '%s' has no valid '%s': delete it, or choose another prefix";
       throw new StoreDeniedException(

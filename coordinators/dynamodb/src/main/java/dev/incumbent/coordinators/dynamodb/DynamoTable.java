@@ -154,7 +154,7 @@ final class DynamoTable implements AutoCloseable {
           try {
             dynamo.putItem(request.build());
             return true;
-          } catch (ConditionalCheckFailedException e) {
+          } catch (ConditionalCheckFailedException _) {
             return false;
           }
         });

@@ -87,7 +87,7 @@ final class DynaliteServer implements StoreServer {
   }
 
   void createTable(String name, String sortKey) {
-    var unused =
+    var _ =
         call(dynamo ->
             dynamo.createTable(it ->
                 it.tableName(name)
@@ -108,11 +108,11 @@ final class DynaliteServer implements StoreServer {
   }
 
   void delete(String prefix, String key) {
-    var unused = call(dynamo -> dynamo.deleteItem(it -> it.tableName(TABLE).key(key(prefix, key))));
+    var _ = call(dynamo -> dynamo.deleteItem(it -> it.tableName(TABLE).key(key(prefix, key))));
   }
 
   void put(Map<String, AttributeValue> item) {
-    var unused = call(dynamo -> dynamo.putItem(it -> it.tableName(TABLE).item(item)));
+    var _ = call(dynamo -> dynamo.putItem(it -> it.tableName(TABLE).item(item)));
   }
 
   @Override

@@ -120,7 +120,7 @@ final class DynamoErrorsTest {
     DynamoAddress with =
         new DynamoAddress(TABLE, "test", address.region(), address.endpoint(), Optional.of(role));
     try (DynamoTable table = new DynamoTable(with, Duration.ofSeconds(2))) {
-      var unused = catchThrowable(() -> table.get("key"));
+      var _ = catchThrowable(() -> table.get("key"));
       assertThatThrownBy(() -> table.put("key", Map.of(), Map.of()))
           .isExactlyInstanceOf(UnavailableException.class)
           .hasMessageContaining("could not be fetched");

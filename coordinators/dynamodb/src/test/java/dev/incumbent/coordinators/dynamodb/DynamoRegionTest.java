@@ -86,7 +86,7 @@ final class DynamoRegionTest {
       assertDenied(far, 2, EUROPE);
 
       // As in the manual.
-      var unused =
+      var _ =
           server.call(dynamo ->
               dynamo.updateItem(it ->
                   it.tableName(TABLE)

@@ -118,7 +118,7 @@ final class DynamoTableTest {
     try (LeaseStore old = open(unique);
         LeaseStore fresh = open(unique)) {
       assertThat(write(old, 0)).isTrue();
-      var unused = server.call(dynamo -> dynamo.deleteTable(it -> it.tableName(unique)));
+      var _ = server.call(dynamo -> dynamo.deleteTable(it -> it.tableName(unique)));
       Await.until(() -> !server.call(dynamo -> dynamo.listTables()).tableNames().contains(unique));
       assertLost(old);
       server.createTable(unique, "sk");
@@ -138,7 +138,7 @@ final class DynamoTableTest {
   @Test
   void reportsAnItemThatIsNoRecord() {
     try (LeaseStore store = open(TABLE)) {
-      var unused = store.clusterId();
+      var _ = store.clusterId();
       server.put(DynaliteServer.key(unique, "election/orders"));
       assertThatThrownBy(() -> store.read(ORDERS))
           .isInstanceOf(UnavailableException.class)

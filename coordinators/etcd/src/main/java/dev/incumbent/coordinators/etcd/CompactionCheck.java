@@ -57,7 +57,7 @@ final class CompactionCheck {
   private final LongSupplier nanoClock;
 
   // All are guarded by this object's monitor.
-  private Consumer<Optional<String>> listener = cause -> {};
+  private Consumer<Optional<String>> listener = _ -> {};
   private Optional<CompletableFuture<Boolean>> first = Optional.empty();
   private long checkedRevision;
   private long checkedNanos;
@@ -128,7 +128,7 @@ final class CompactionCheck {
                     () -> exceeded(EtcdSpace.read(connection, address)),
                     work -> Daemon.start("incumbent-etcd-space", work))
                 : CompletableFuture.runAsync(this::resume, Runnable::run))
-        .handle((done, failure) -> {
+        .handle((_, failure) -> {
           if (failure != null) {
             LOG.log(Level.DEBUG, "cannot check etcd's compaction", failure);
           }
@@ -148,7 +148,7 @@ final class CompactionCheck {
         .txn()
         .Then(Op.get(key, old))
         .commit()
-        .thenApply(kept -> true)
+        .thenApply(_ -> true)
         .exceptionallyCompose(failure ->
             EtcdErrors.isAbsent(failure)
                 ? CompletableFuture.completedFuture(false)
@@ -160,7 +160,7 @@ final class CompactionCheck {
       suspend(space.get());
       return;
     }
-    space.ifPresent(it -> resume());
+    space.ifPresent(_ -> resume());
     if (checkedNanos - nextWarningNanos >= 0) {
       nextWarningNanos = checkedNanos + INTERVAL_AFTER_WARNING.toNanos();
       dueNanos = nextWarningNanos;
@@ -212,7 +212,7 @@ final class CompactionCheck {
         connection
             .commit(txn -> txn.Then(Op.get(key, GetOption.DEFAULT)))
             .thenCompose(response -> check(response.getHeader().getRevision()))
-            .whenComplete((checked, failure) -> recheckLater());
+            .whenComplete((_, _) -> recheckLater());
   }
 
   private void later(Runnable work, Duration delay) {

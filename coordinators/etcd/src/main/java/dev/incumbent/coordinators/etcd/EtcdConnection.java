@@ -119,7 +119,7 @@ final class EtcdConnection implements AutoCloseable {
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(new CallLimits.NeverSent(e));
     }
-    return answer.whenComplete((response, failure) -> {
+    return answer.whenComplete((_, failure) -> {
       if (failure == null || EtcdErrors.isRefusedByAll(failure)) {
         used.answeredNanos().set(System.nanoTime());
       } else if (used.isOver(failure)) {

@@ -116,7 +116,7 @@ final class KeyWatch implements RecordSubscription {
         return history
             .notified(opened, response.getHeader(), written.getModRevision())
             .map(it -> new Sighting(stored, Optional.of(it.name())));
-      } catch (IllegalArgumentException e) {
+      } catch (IllegalArgumentException _) {
         return Optional.empty(); // The key was deleted or is damaged.
       }
     }

@@ -72,7 +72,7 @@ final class MemberResolver extends NameResolver {
           .sorted(Comparator.comparing(InetAddress::getHostAddress))
           .map(it -> new EquivalentAddressGroup(new InetSocketAddress(it, member.getPort()), named))
           .toList();
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       return List.of();
     }
   }

@@ -129,7 +129,7 @@ final class CompactionCheckTest {
   void warnsACandidateBeyondTheBudgetAndCompactsNothing() throws Exception {
     write(CompactionCheck.BUDGET);
     try (Coordinator coordinator = Leading.connect(uri, Duration.ofSeconds(30))) {
-      var unused = Leading.within(Leading.lead(coordinator, "a"));
+      var _ = Leading.within(Leading.lead(coordinator, "a"));
       Await.until(() -> !warnings.isEmpty());
     }
     assertThat(warnings)
@@ -152,7 +152,7 @@ final class CompactionCheckTest {
       write(CompactionCheck.BUDGET / 10);
       assertThat(Await.answer(first.stopSignal().asStage())).isEqualTo(StopSignal.Cause.UNHEALTHY);
       Await.until(() -> view(running).holder().isEmpty());
-      assertThat(view(running).history().get(0).reason()).isEqualTo(EndReason.UNHEALTHY);
+      assertThat(view(running).history().getFirst().reason()).isEqualTo(EndReason.UNHEALTHY);
       assertThat(running.health().problem()).isEqualTo(CoordinatorHealth.Problem.DENIED);
       assertThat(running.health().why())
           .contains("quota of " + QUOTA, "etcdctl compact")
@@ -160,7 +160,7 @@ final class CompactionCheckTest {
 
       try (Coordinator started = Leading.connect(uri, Duration.ofSeconds(30))) {
         CompletableFuture<Leadership> attempt = new CompletableFuture<>();
-        var unused =
+        var _ =
             started.campaign(
                 CampaignConfig.of(new ElectionName("other"), new CandidateName("b"))
                     .onlyIfVacant()
@@ -340,7 +340,7 @@ final class CompactionCheckTest {
     try (Coordinator coordinator = Coordinators.connect(uri, config)) {
       CountDownLatch leading = new CountDownLatch(elections);
       for (int i = 0; i < elections; i++) {
-        var unused =
+        var _ =
             coordinator.campaign(
                 CampaignConfig.of(new ElectionName("orders-" + i), new CandidateName("a")).build(),
                 leadership -> {
@@ -371,7 +371,7 @@ final class CompactionCheckTest {
   private boolean isCompacted(long revision) throws Exception {
     GetOption old = GetOption.builder().withRevision(revision).build();
     var read = connection.client().getKVClient().get(KEY, old);
-    return Await.answer(read.handle((kept, e) -> String.valueOf(e).contains("compacted")));
+    return Await.answer(read.handle((_, e) -> String.valueOf(e).contains("compacted")));
   }
 
   /** Adds revisions, and returns the last one. */

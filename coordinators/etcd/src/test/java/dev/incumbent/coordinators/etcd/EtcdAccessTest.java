@@ -134,7 +134,7 @@ final class EtcdAccessTest {
         try {
           assertThat(store.compareAndSet(election, 1, EtcdStores.record(2, "x"))).isTrue();
           return;
-        } catch (UnavailableException e) {
+        } catch (UnavailableException _) {
           TimeUnit.MILLISECONDS.sleep(50);
         }
       }
@@ -160,7 +160,7 @@ final class EtcdAccessTest {
         try {
           assertThat(store.clusterId()).isNotEmpty();
           return;
-        } catch (UnavailableException e) {
+        } catch (UnavailableException _) {
           TimeUnit.MILLISECONDS.sleep(50);
         }
       }

@@ -60,12 +60,12 @@ final class EtcdCluster implements StoreServer {
   }
 
   void delete(ElectionName election) throws Exception {
-    members.get(0).ctl("del", "/elections/election:" + election);
+    members.getFirst().ctl("del", "/elections/election:" + election);
   }
 
   /** Saves a snapshot; returns what puts the whole cluster back to it. */
   Step save() throws Exception {
-    Path snapshot = members.get(0).save();
+    Path snapshot = members.getFirst().save();
     return () -> {
       stop();
       for (EtcdServer member : members) {
@@ -77,12 +77,12 @@ final class EtcdCluster implements StoreServer {
 
   @Override
   public int port() {
-    return members.get(0).port();
+    return members.getFirst().port();
   }
 
   @Override
   public String url(int at) {
-    return members.get(0).url(at);
+    return members.getFirst().url(at);
   }
 
   @Override

@@ -105,9 +105,9 @@ final class EtcdClusterTest {
         if (store.compareAndSet(election, version, EtcdStores.record(version + 1, "x"))) {
           done.incrementAndGet();
         }
-      } catch (OutcomeUnknownException e) {
+      } catch (OutcomeUnknownException _) {
         unknown.incrementAndGet();
-      } catch (UnavailableException e) {
+      } catch (UnavailableException _) {
         // Surely nothing was written.
       }
     }
@@ -154,7 +154,7 @@ final class EtcdClusterTest {
             || store.compareAndSet(election, version, EtcdStores.record(version + 1, "x"))) {
           return version + 1;
         }
-      } catch (OutcomeUnknownException | UnavailableException e) {
+      } catch (OutcomeUnknownException | UnavailableException _) {
         TimeUnit.MILLISECONDS.sleep(50);
       }
     }

@@ -34,6 +34,6 @@ final class EtcdFaultsTest extends StoreFaultsKit {
     return StoreUnderFaults.of(cluster, Duration.ofSeconds(3))
         .failingOverBy(cluster::failOver)
         .deletedBy(cluster::delete)
-        .restoredBy(election -> cluster.save());
+        .restoredBy(_ -> cluster.save());
   }
 }

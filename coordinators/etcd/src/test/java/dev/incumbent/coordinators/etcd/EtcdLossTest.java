@@ -163,7 +163,7 @@ final class EtcdLossTest {
         EtcdServer.begin(
             new EtcdServer.Setup("http", List.of("--quota-backend-bytes=16777216"), List.of()));
     try (EtcdLeaseStore store = EtcdStores.open(full.url())) {
-      String unused = store.clusterId();
+      String _ = store.clusterId();
       Map<ElectionName, CompletableFuture<Boolean>> writes = new TreeMap<>();
       for (int i = 0; i < 60; i++) {
         ElectionName name = new ElectionName("e" + i);
@@ -171,7 +171,7 @@ final class EtcdLossTest {
             name, store.compareAndSetLater(name, 0, large, Optional.empty()).toCompletableFuture());
       }
       for (Map.Entry<ElectionName, CompletableFuture<Boolean>> write : writes.entrySet()) {
-        Throwable failure = write.getValue().handle((done, e) -> e).join();
+        Throwable failure = write.getValue().handle((_, e) -> e).join();
         if (failure != null && failure.getCause() instanceof UnavailableException) {
           assertThat(store.read(write.getKey())).as(write.getKey() + " " + failure).isEmpty();
         }

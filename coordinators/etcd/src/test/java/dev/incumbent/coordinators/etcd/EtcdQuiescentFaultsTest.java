@@ -35,6 +35,6 @@ final class EtcdQuiescentFaultsTest extends StoreFaultsKit {
         .sharesRenewals()
         .failingOverBy(cluster::failOver)
         .deletedBy(cluster::delete)
-        .restoredBy(election -> cluster.save());
+        .restoredBy(_ -> cluster.save());
   }
 }

@@ -145,7 +145,7 @@ final class EtcdRestoreTest {
     for (int i = 0; i < 600; i++) {
       try {
         return call.get();
-      } catch (IncumbentException e) {
+      } catch (IncumbentException _) {
         TimeUnit.MILLISECONDS.sleep(50);
       }
     }

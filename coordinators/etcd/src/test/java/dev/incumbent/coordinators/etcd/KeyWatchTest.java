@@ -91,7 +91,7 @@ final class KeyWatchTest {
   void leavesStreamsForCalls() {
     List<RecordSubscription> all = new ArrayList<>(List.of(watch));
     for (int i = 0; i < 150; i++) {
-      all.add(store.watch(new ElectionName("orders-" + i), it -> {}));
+      all.add(store.watch(new ElectionName("orders-" + i), _ -> {}));
     }
     Await.until("most watches run", () -> running(all).size() >= 90);
 

@@ -27,15 +27,15 @@ final class QuietProcessTest {
   /** Uses one store, and another that nobody answers; closes neither, and returns. */
   public static void main(String[] args) throws Exception {
     EtcdLeaseStore store = EtcdStores.open(args[0]);
-    store.onChange(election -> {});
+    store.onChange(_ -> {});
     store.clusterId();
     store.compareAndSet(Leading.ORDERS, 0, EtcdStores.record(1, "x"));
     EtcdLeaseStore refused = EtcdStores.open(args[1], Duration.ofSeconds(1));
-    refused.onChange(election -> {});
+    refused.onChange(_ -> {});
     for (int i = 0; i < CALLS; i++) {
       try {
         refused.read(Leading.ORDERS);
-      } catch (UnavailableException e) {
+      } catch (UnavailableException _) {
         TimeUnit.MILLISECONDS.sleep(50);
       }
     }

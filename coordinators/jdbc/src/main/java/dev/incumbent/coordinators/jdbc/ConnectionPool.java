@@ -108,7 +108,7 @@ final class ConnectionPool {
 
   /** Callers also queue while the application's pool is slow to fail, as Agroal is in an outage. */
   SQLException exhausted() {
-    Optional<String> cause = findFailure().or(() -> borrowFailure.filter(it -> isEmpty()));
+    Optional<String> cause = findFailure().or(() -> borrowFailure.filter(_ -> isEmpty()));
     return new SQLException(
         cause.orElse("all of the coordinator's connections are in use"), "08001");
   }
@@ -218,7 +218,7 @@ final class ConnectionPool {
   private boolean awaitFree() {
     try {
       return free.tryAcquire(timeouts.lockMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
     }
@@ -265,7 +265,7 @@ final class ConnectionPool {
         }
         TimeUnit.NANOSECONDS.timedWait(this, left);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
       waiters.remove(Thread.currentThread());
@@ -374,7 +374,7 @@ final class ConnectionPool {
       } else {
         session.connection().close();
       }
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       end(session);
     }
   }

@@ -65,7 +65,7 @@ final class DedicatedConnection {
       try {
         String name = "incumbent-" + purpose + "-" + address.label();
         Daemon.thread(name, Daemon.lasting(() -> run(user))).start();
-      } catch (OutOfMemoryError e) {
+      } catch (OutOfMemoryError _) {
         unstarted.set(user);
       }
     }
@@ -109,7 +109,7 @@ final class DedicatedConnection {
           log(e, waitMillis >= RETRY_MILLIS);
         }
       } while (staysOpenFor(waitMillis));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -160,7 +160,7 @@ final class JdbcCalls {
       if (!shared.tryAcquire(timeouts.call().toNanos(), TimeUnit.NANOSECONDS)) {
         throw unreadable(what, sessions.exhausted());
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw unreadable(what, sessions.exhausted());
     }
@@ -227,7 +227,7 @@ final class JdbcCalls {
     try {
       return (SqlStates.isRefused(failure) || SqlStates.isCancelled(failure))
           && connection.isValid(PROOF_SECONDS);
-    } catch (SQLException | RuntimeException | OutOfMemoryError e) {
+    } catch (SQLException | RuntimeException | OutOfMemoryError _) {
       return false;
     }
   }

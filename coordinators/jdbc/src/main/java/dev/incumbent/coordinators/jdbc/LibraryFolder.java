@@ -38,7 +38,7 @@ final class LibraryFolder {
     }
     for (Path directory : folders) {
       if (canExecuteIn(directory)) {
-        if (!directory.equals(folders.get(0))) {
+        if (!directory.equals(folders.getFirst())) {
           System.setProperty(SETTING, directory.toString());
         }
         return Optional.empty();
@@ -63,7 +63,7 @@ final class LibraryFolder {
       } finally {
         Files.delete(probe);
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

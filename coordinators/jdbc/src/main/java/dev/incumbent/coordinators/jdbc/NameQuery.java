@@ -55,7 +55,7 @@ final class NameQuery {
 
   private void where(String condition, String value) {
     conditions.add(condition);
-    condition.chars().filter(it -> it == '?').forEach(it -> parameters.add(value));
+    condition.chars().filter(it -> it == '?').forEach(_ -> parameters.add(value));
   }
 
   /**

@@ -38,7 +38,7 @@ final class PoolCheck {
         .pool()
         .ifPresent(it ->
             CHECKS
-                .computeIfAbsent(it, key -> new PoolCheck())
+                .computeIfAbsent(it, _ -> new PoolCheck())
                 .start(it, address.dialect(), timeouts));
   }
 

@@ -51,10 +51,10 @@ record PostgresSchema(Optional<String> name, boolean explicit) {
                 + name
                 + "' is invalid. Use 1 to 63 letters, digits, '_', '-' or '$'.");
       }
-      if (!name.equals(names.get(0))) {
+      if (!name.equals(names.getFirst())) {
         throw new IllegalArgumentException(
             "Two schemas are named for the election tables, '%s' and '%s'. Remove one."
-                .formatted(names.get(0), name));
+                .formatted(names.getFirst(), name));
       }
     }
     boolean explicit = !names.isEmpty() || !values(url, "currentSchema").isEmpty();
@@ -116,7 +116,7 @@ record PostgresSchema(Optional<String> name, boolean explicit) {
               + " {2}. Replicas that use different schemas each elect a leader. Name the schema on"
               + " every replica ({3}=NAME in the URL).",
           label,
-          own.get(0),
+          own.getFirst(),
           String.join(", ", others),
           SETTING);
     }

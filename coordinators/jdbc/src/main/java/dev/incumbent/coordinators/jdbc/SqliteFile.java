@@ -76,7 +76,7 @@ final class SqliteFile {
         }
       }
       return type;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return "";
     }
   }
@@ -110,7 +110,7 @@ final class SqliteFile {
     Path path;
     try {
       path = Path.of(file).toAbsolutePath();
-    } catch (InvalidPathException e) {
+    } catch (InvalidPathException _) {
       throw JdbcAddress.refused(place, "the path cannot be encoded in this locale's character set");
     }
     Path directory = path.getParent();
@@ -140,7 +140,7 @@ final class SqliteFile {
       return Files.exists(path)
           ? path.toRealPath()
           : path.resolveSibling("").toRealPath().resolve(path.toFile().getName());
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Its directory was deleted too.
       return path.normalize();
     }
@@ -157,7 +157,7 @@ final class SqliteFile {
     try {
       Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
       return key == null ? "a file" : key.toString();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return DatabasePlace.NOTHING;
     }
   }

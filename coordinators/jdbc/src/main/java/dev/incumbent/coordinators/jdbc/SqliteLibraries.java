@@ -34,7 +34,7 @@ final class SqliteLibraries {
     String library = Integer.toHexString(System.identityHashCode(loader)) + " ";
     Object now =
         System.getProperties()
-            .compute(key, (name, held) -> held == null ? library + 1 : add(held, library, 1));
+            .compute(key, (_, held) -> held == null ? library + 1 : add(held, library, 1));
     if (!now.toString().startsWith(library)) {
       throw JdbcAddress.refused(
           label,
@@ -45,7 +45,7 @@ final class SqliteLibraries {
     AtomicBoolean left = new AtomicBoolean();
     return () -> {
       if (left.compareAndSet(false, true)) {
-        System.getProperties().computeIfPresent(key, (name, held) -> add(held, library, -1));
+        System.getProperties().computeIfPresent(key, (_, held) -> add(held, library, -1));
       }
     };
   }

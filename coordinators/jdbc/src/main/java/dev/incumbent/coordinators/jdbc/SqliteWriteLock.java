@@ -44,7 +44,7 @@ final class SqliteWriteLock {
             .findFirst()
             .map(pid -> "process " + pid + state(pid));
       }
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException _) {
       // Not Linux, or /proc is not readable.
       return Optional.empty();
     }
@@ -75,7 +75,7 @@ final class SqliteWriteLock {
     try (Stream<String> lines = Files.lines(proc.resolve(pid + "/status"))) {
       boolean stopped = lines.anyMatch(line -> line.matches("State:\\s+[Tt] .*"));
       return stopped ? ", which is stopped" : "";
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException _) {
       // The process may belong to another user, or may have exited.
       return "";
     }

@@ -71,7 +71,7 @@ abstract class BatchContract {
     store = database.open(callTimeout);
     Await.until(() -> {
       Stores.connect(store);
-      return !store.sightLater(ABSENT).toCompletableFuture().handle((a, e) -> e != null).join();
+      return !store.sightLater(ABSENT).toCompletableFuture().handle((_, e) -> e != null).join();
     });
   }
 
@@ -233,10 +233,10 @@ abstract class BatchContract {
       assertThat(answers(writes.subList(1, 10))).containsOnly(true);
       Await.until("the locked row is sent singly", () -> database.count(UPDATES) == 3);
       assertThat(write(1, 2, 3).join()).isTrue();
-      assertThat(writes.get(0)).isNotDone();
+      assertThat(writes.getFirst()).isNotDone();
       other.rollback();
     }
-    assertThat(writes.get(0).join()).isTrue();
+    assertThat(writes.getFirst().join()).isTrue();
   }
 
   /** The last write would otherwise get its lock timeout only after its caller has left. */
@@ -247,7 +247,7 @@ abstract class BatchContract {
     try (Connection other = transaction("UPDATE incumbent_election SET token = 99")) {
       List<CompletableFuture<Boolean>> writes = each(3, row -> write(row, 1, 2));
 
-      assertThatThrownBy(writes.get(0)::join).hasCauseInstanceOf(UnavailableException.class);
+      assertThatThrownBy(writes.getFirst()::join).hasCauseInstanceOf(UnavailableException.class);
       assertThatThrownBy(writes.get(2)::join)
           .hasCauseInstanceOf(UnavailableException.class)
           .hasMessageContaining("behind locked rows");
@@ -330,7 +330,7 @@ abstract class BatchContract {
     Stores.execute(url, "ALTER TABLE incumbent_election ADD CHECK (version <> 13)");
     List<CompletableFuture<Boolean>> writes =
         asOneBatch(() -> each(5, row -> write(row, 1, row == 0 ? 13 : 2)));
-    assertThatThrownBy(writes.get(0)::join).hasMessageContaining("election 'e0'");
+    assertThatThrownBy(writes.getFirst()::join).hasMessageContaining("election 'e0'");
     assertThat(answers(writes.subList(1, 5))).containsOnly(true);
     assertThat(database.count(UPDATES)).isEqualTo(2 + 5);
   }

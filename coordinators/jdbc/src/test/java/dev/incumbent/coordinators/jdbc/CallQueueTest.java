@@ -27,7 +27,7 @@ final class CallQueueTest {
 
   private void send(List<Call<Item, Object>> batch) {
     batches.add(batch.stream().map(it -> it.request().key()).toList());
-    if (batch.get(0).request().key().equals("fails")) {
+    if (batch.getFirst().request().key().equals("fails")) {
       throw new IllegalStateException("failed");
     }
     batch.forEach(it -> it.result().complete(it.request().key()));

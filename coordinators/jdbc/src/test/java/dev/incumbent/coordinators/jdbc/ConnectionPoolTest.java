@@ -123,7 +123,7 @@ final class ConnectionPoolTest {
     assertThat(kept.exhausted().getMessage()).isEqualTo("Connection refused");
 
     isDown.set(false);
-    PooledConnection unused = kept.take(false);
+    PooledConnection _ = kept.take(false);
     assertThat(kept.exhausted().getMessage()).contains("are in use");
     kept.close();
   }
@@ -135,7 +135,7 @@ final class ConnectionPoolTest {
         () -> {
           Connection real = open().connection();
           InvocationHandler lent =
-              (proxy, method, args) -> {
+              (_, method, args) -> {
                 if (method.getName().equals("close")) {
                   throw new OutOfMemoryError("unable to create native thread");
                 }

@@ -54,7 +54,7 @@ abstract class DataSourceContract {
     while (true) {
       try {
         taken.add(pool.getConnection());
-      } catch (SQLException e) {
+      } catch (SQLException _) {
         return taken;
       }
     }

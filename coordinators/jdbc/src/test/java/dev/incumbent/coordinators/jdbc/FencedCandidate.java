@@ -31,7 +31,7 @@ final class FencedCandidate implements Fence, AutoCloseable {
     this.coordinator = coordinator;
     CampaignConfig.Builder config =
         CampaignConfig.of(Leading.ORDERS, new CandidateName(name)).fencedBy(this);
-    Candidacy unused =
+    Candidacy _ =
         coordinator.campaign(
             (fast ? config.fastFailover() : config).build(),
             leadership -> {

@@ -22,7 +22,7 @@ final class GivenBack {
   DataSource counted(DataSource source) {
     return proxy(
         DataSource.class,
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           Object result = call(method, source, arguments);
           return result instanceof Connection connection ? counted(connection) : result;
         });
@@ -33,7 +33,7 @@ final class GivenBack {
     times.put(connection, closed);
     return proxy(
         Connection.class,
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           if (method.getName().equals("close")) {
             closed.incrementAndGet();
           }

@@ -76,7 +76,7 @@ final class GreetingProxy implements AutoCloseable {
         () -> {
           try {
             transfer.run();
-          } catch (IOException e) {
+          } catch (IOException _) {
             // One side has closed.
           }
         };

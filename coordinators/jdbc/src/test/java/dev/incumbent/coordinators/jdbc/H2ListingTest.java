@@ -47,7 +47,7 @@ final class H2ListingTest {
     List<String> names = List.of("B", "D", "a", "a-z", "a/b", "ab", "c", "\u00e4z");
     try (Coordinator client = connect("pages" + setting.length(), setting)) {
       for (String name : names) {
-        Await.answer(client.campaign(campaign(name), it -> {}).finished());
+        Await.answer(client.campaign(campaign(name), _ -> {}).finished());
       }
       List<String> listed = new ArrayList<>();
       boolean more = true;
@@ -65,7 +65,7 @@ final class H2ListingTest {
   @ValueSource(strings = {";COLLATION=ENGLISH STRENGTH PRIMARY", ";IGNORECASE=TRUE"})
   void takesNoElectionForAnotherThatDiffersInCase(String setting) throws Exception {
     try (Coordinator client = connect("case" + setting.length(), setting)) {
-      Await.answer(client.campaign(campaign("orders"), it -> {}).finished());
+      Await.answer(client.campaign(campaign("orders"), _ -> {}).finished());
 
       assertThatThrownBy(() -> find(client, "Orders"))
           .hasMessageContainingAll("'Orders'", "'orders'", "Rename");

@@ -66,7 +66,7 @@ final class JointClaimsTest {
   private boolean takes(String lock, long token, long grant) {
     var claim =
         new Claim(space(lock), new FencingToken(token), new GrantId(1, grant), () -> Duration.ZERO);
-    return claims.take(claim, any -> true).isPresent();
+    return claims.take(claim, _ -> true).isPresent();
   }
 
   private static TokenSpace space(String lock) {

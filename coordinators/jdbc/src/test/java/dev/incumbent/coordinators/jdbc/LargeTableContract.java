@@ -49,7 +49,7 @@ abstract class LargeTableContract {
     return store.calls.reading(
         it -> {
           try (Statement statement = it.connection().createStatement()) {
-            return Stores.rows(statement.executeQuery(sql)).get(0);
+            return Stores.rows(statement.executeQuery(sql)).getFirst();
           }
         },
         "a counter");
@@ -143,7 +143,7 @@ abstract class LargeTableContract {
       int most = LockNames.parse(after).isPresent() ? RANGE : RANGE + sweepRangeRows();
       NameRange range = reads(store, most, "range", () -> store.scanHeld("", after, limit, true));
       range.names().forEach(it -> held.add(it.value()));
-      next = range.names().size() == limit ? Optional.of(held.get(held.size() - 1)) : range.end();
+      next = range.names().size() == limit ? Optional.of(held.getLast()) : range.end();
     }
     return held;
   }
@@ -186,7 +186,7 @@ abstract class LargeTableContract {
       assertThat(before.isClosed()).isFalse();
 
       Connection other =
-          store.calls.reading(first -> store.calls.reading(it -> it.connection(), "a"), "b");
+          store.calls.reading(_ -> store.calls.reading(it -> it.connection(), "a"), "b");
       before.setNetworkTimeout(Runnable::run, 1);
       assertThatThrownBy(() -> store.scanHeld("", "", 1, true))
           .isInstanceOf(UnavailableException.class);

@@ -82,11 +82,11 @@ final class LentLocksTest {
     PostgresServer standby = server.standbyFromBackup();
     try (CountingPool pool = new CountingPool(standby);
         JdbcLeaseStore store = JdbcLeaseStore.forLocks(JdbcAddress.of(pool, Optional.empty()))) {
-      store.onChange(election -> {});
+      store.onChange(_ -> {});
       Await.until("it has tried repeatedly", () -> pool.requests.get() > 4);
 
       assertThat(warnings).hasSize(1);
-      assertThat(warnings.get(0)).contains("Fast failover is off", "the server is a standby");
+      assertThat(warnings.getFirst()).contains("Fast failover is off", "the server is a standby");
     } finally {
       log.setFilter(null);
       standby.destroy();

@@ -37,7 +37,7 @@ final class LostReply {
           .hasMessageNotContaining("not-to-be-shown");
       // A busy server may commit it only after it was given up.
       Patience patience = new Patience(Duration.ofSeconds(30));
-      boolean unused = patience.sees(() -> direct.read(election).orElseThrow().version() > 1);
+      boolean _ = patience.sees(() -> direct.read(election).orElseThrow().version() > 1);
       assertThat(direct.read(election)).contains(Stores.record(2, "second"));
       proxy.mend();
       Stores.connect(store);

@@ -243,7 +243,7 @@ abstract class MysqlContract extends StoreContract {
           statement.execute("USE nowhere");
         }
         // The second call needs the second connection.
-        assertThatThrownBy(() -> store.calls.writing(first -> store.read(ORDERS), "a test", true))
+        assertThatThrownBy(() -> store.calls.writing(_ -> store.read(ORDERS), "a test", true))
             .isInstanceOf(UnavailableException.class)
             .hasMessageContaining("uses the database 'nowhere'");
         assertThat(store.read(ORDERS)).contains(Stores.record(1, "first"));

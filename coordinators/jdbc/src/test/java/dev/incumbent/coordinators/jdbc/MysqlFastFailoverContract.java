@@ -169,7 +169,7 @@ abstract class MysqlFastFailoverContract {
 
   /** The session that holds the lock, or {@code null}. */
   private String holder(String lock) throws Exception {
-    return Stores.query(url(), "SELECT IS_USED_LOCK(" + lock + ")").get(0);
+    return Stores.query(url(), "SELECT IS_USED_LOCK(" + lock + ")").getFirst();
   }
 
   /** Keeps the leader from opening new connections, or lets it. */
@@ -216,7 +216,7 @@ abstract class MysqlFastFailoverContract {
     BlockingQueue<String> events = request(store);
     assertThat(events.take()).isEqualTo("acquired");
     String session = "SELECT id FROM information_schema.processlist WHERE user = '%s'";
-    Stores.execute(url(), "KILL " + Stores.query(url(), session.formatted(database)).get(0));
+    Stores.execute(url(), "KILL " + Stores.query(url(), session.formatted(database)).getFirst());
     assertThat(events.poll(1, TimeUnit.SECONDS)).isNull();
 
     locks.setIdle(false);
@@ -374,7 +374,7 @@ abstract class MysqlFastFailoverContract {
     leadThrough(pool);
 
     for (int i = 0; i < size - 2; i++) {
-      Connection unused = closing(pool.getConnection());
+      Connection _ = closing(pool.getConnection());
     }
 
     assertThat(record().holderHint("lock")).isEmpty();

@@ -104,7 +104,7 @@ final class MysqlIdleCostTest {
 
     private void campaign(Coordinator client, String name) {
       for (int i = 0; i < ELECTIONS; i++) {
-        var unused =
+        var _ =
             client.campaign(
                 CampaignConfig.of(new ElectionName("idle-" + i), new CandidateName(name)).build(),
                 leadership -> {

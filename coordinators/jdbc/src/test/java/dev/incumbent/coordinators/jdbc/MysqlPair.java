@@ -33,7 +33,7 @@ final class MysqlPair implements StoreServer {
     MysqlServer taking = MysqlServer.mariadb();
     String replica = taking.url();
     Stores.execute(replica, MysqlStoreDialect.MARIADB.schema().toArray(String[]::new));
-    String cluster = Stores.query(before.url(), StoreStatements.FIND_CLUSTER).get(0);
+    String cluster = Stores.query(before.url(), StoreStatements.FIND_CLUSTER).getFirst();
     Stores.execute(replica, "INSERT INTO incumbent_coordinator VALUES (1, '" + cluster + "')");
     put(replica, rows(before.url()));
     before.stop();

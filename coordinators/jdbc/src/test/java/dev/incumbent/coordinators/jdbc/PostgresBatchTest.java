@@ -72,7 +72,8 @@ final class PostgresBatchTest extends BatchContract {
     assertThat(Stores.query(url, "SELECT xmin::text FROM " + table + " WHERE version = 2"))
         .hasSize(20)
         .containsOnly(
-            Stores.query(url, "SELECT xmin::text FROM " + table + " WHERE election = 'e0'").get(0));
+            Stores.query(url, "SELECT xmin::text FROM " + table + " WHERE election = 'e0'")
+                .getFirst());
   }
 
   @Test
@@ -119,7 +120,7 @@ final class PostgresBatchTest extends BatchContract {
     ClientConfig config = ClientConfig.of("test").withTtl(Duration.ofSeconds(20));
     try (Coordinator coordinator = Coordinators.connect(url, config)) {
       for (int row = 0; row < elections; row++) {
-        Candidacy unused =
+        Candidacy _ =
             coordinator.campaign(
                 CampaignConfig.of(name(row), new CandidateName("a")).build(),
                 leadership -> leadership.stopSignal().await());
@@ -206,7 +207,7 @@ final class PostgresBatchTest extends BatchContract {
         proxy.reset();
         ElectionName any = name(0);
         Await.until(
-            () -> store.sightLater(any).handle((a, e) -> e == null).toCompletableFuture().join());
+            () -> store.sightLater(any).handle((_, e) -> e == null).toCompletableFuture().join());
         Optional<String> after = store.sightLater(any).toCompletableFuture().join().server();
         StoredRecord next = Stores.record(2, "next");
         assertThat(

@@ -44,7 +44,7 @@ final class PostgresDataSourceTest extends DataSourceContract {
     server = PostgresServer.begin();
     // Before any test creates tables in another schema.
     try (JdbcLeaseStore store = Stores.open(server.url())) {
-      var unused = store.clusterId();
+      var _ = store.clusterId();
     }
   }
 
@@ -209,7 +209,7 @@ final class PostgresDataSourceTest extends DataSourceContract {
               + " WHERE locktype = 'advisory' AND query ~ 'LISTEN|SELECT 1' AND state = 'idle'"
               + (" AND usename = '" + group + "1'");
       Await.until("it listens", () -> !Stores.query(server.url(), locks).isEmpty());
-      Set<Long> own = Set.of(Long.valueOf(Stores.query(server.url(), locks).get(0)));
+      Set<Long> own = Set.of(Long.valueOf(Stores.query(server.url(), locks).getFirst()));
 
       source.setUser(group + 2);
       Stores.execute(server.url(), "REASSIGN OWNED BY #1 TO #; DROP ROLE #1".replace("#", group));

@@ -64,7 +64,7 @@ final class PostgresFailoverTest {
   /** Tells how long the first one still calls itself valid when the second begins to lead. */
   private static CompletableFuture<Duration> leadAfter(Coordinator coordinator, Leadership first) {
     CompletableFuture<Duration> left = new CompletableFuture<>();
-    Candidacy unused =
+    Candidacy _ =
         coordinator.campaign(
             CampaignConfig.of(Leading.ORDERS, new CandidateName("b")).build(),
             leadership -> {

@@ -178,7 +178,7 @@ final class PostgresFastFailoverTest {
     open.add(store);
     BlockingQueue<OptionalLong> keys = new LinkedBlockingQueue<>();
     store.livenessLocks().orElseThrow().onOwnLock(new KeyRecorder(keys));
-    store.onChange(election -> {});
+    store.onChange(_ -> {});
     long old = keys.take().orElseThrow();
 
     proxy.strandConnections();

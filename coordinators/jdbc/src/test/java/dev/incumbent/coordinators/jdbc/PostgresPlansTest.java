@@ -125,7 +125,7 @@ final class PostgresPlansTest {
     Await.until(() -> Stores.query(url, sessions).isEmpty());
     String read =
         "SELECT %s FROM pg_stat_user_tables WHERE relid = '%s.incumbent_election'::regclass";
-    return Integer.parseInt(Stores.query(url, read.formatted(expression, schema)).get(0));
+    return Integer.parseInt(Stores.query(url, read.formatted(expression, schema)).getFirst());
   }
 
   @Test

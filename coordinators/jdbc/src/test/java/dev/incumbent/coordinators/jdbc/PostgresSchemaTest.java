@@ -136,7 +136,7 @@ final class PostgresSchemaTest {
   @Test
   void startsBesideTemporaryTablesAndThoseThatItsRoleCanOnlyRead() throws Exception {
     String url = emptyDatabase();
-    var unused = clusterId(url + "&incumbentSchema=incumbent_bench_1");
+    var _ = clusterId(url + "&incumbentSchema=incumbent_bench_1");
     String first = clusterId(url);
     Stores.execute(
         url,

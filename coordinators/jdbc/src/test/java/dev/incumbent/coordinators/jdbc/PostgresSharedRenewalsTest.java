@@ -53,7 +53,7 @@ final class PostgresSharedRenewalsTest extends SqlSharedRenewalsContract {
 
   private PostgresServer laggingReplica() throws Exception {
     PostgresServer replica = primary.lagging();
-    AutoCloseable unused = closedLater(replica::stop);
+    AutoCloseable _ = closedLater(replica::stop);
     return replica;
   }
 

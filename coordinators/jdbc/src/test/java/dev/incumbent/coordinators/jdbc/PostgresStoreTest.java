@@ -43,7 +43,7 @@ final class PostgresStoreTest extends StoreContract {
   @BeforeAll
   static void begin() throws Exception {
     server = PostgresServer.begin();
-    Path rules = Path.of(Stores.query(server.url(), "SHOW hba_file").get(0));
+    Path rules = Path.of(Stores.query(server.url(), "SHOW hba_file").getFirst());
     Files.writeString(
         rules, "host all rotated 127.0.0.1/32 scram-sha-256\n" + Files.readString(rules));
     Stores.execute(server.url(), "CREATE USER rotated SUPERUSER", "SELECT pg_reload_conf()");
@@ -179,7 +179,7 @@ final class PostgresStoreTest extends StoreContract {
       other.execute("SET synchronous_commit = " + role);
       connection.setAutoCommit(false);
       change(connection, sql);
-      return Stores.rows(other.executeQuery("SHOW synchronous_commit")).get(0);
+      return Stores.rows(other.executeQuery("SHOW synchronous_commit")).getFirst();
     }
   }
 
@@ -246,7 +246,7 @@ final class PostgresStoreTest extends StoreContract {
     Coordinator one = hourly(url);
     try (Coordinator two = hourly(url)) {
       awaitListeners(url, 2);
-      Leadership unused = Leading.within(Leading.lead(one, "a"));
+      Leadership _ = Leading.within(Leading.lead(one, "a"));
       CompletableFuture<Leadership> second = Leading.lead(two, "b");
       Leading.awaitQueue(one);
       terminate(url, listeners(url));
@@ -264,7 +264,7 @@ final class PostgresStoreTest extends StoreContract {
     Coordinator one = Coordinators.connect(url, PATIENT);
     try (Coordinator two = Coordinators.connect(url, PATIENT)) {
       awaitListeners(url, 2);
-      Leadership unused = Leading.within(Leading.lead(one, "a"));
+      Leadership _ = Leading.within(Leading.lead(one, "a"));
       CompletableFuture<Leadership> second = Leading.lead(two, "b");
       Leading.awaitQueue(one);
       Stores.execute(

@@ -29,7 +29,7 @@ final class Prefixes {
             .map(ElectionName::value)
             .containsExactlyInAnyOrderElementsOf(
                 names.stream().filter(it -> it.startsWith(prefix)).toList());
-        assertThat(store.scanHeld(prefix, listed.get(0).value(), 100, false).names())
+        assertThat(store.scanHeld(prefix, listed.getFirst().value(), 100, false).names())
             .isEqualTo(listed.subList(1, listed.size()));
       }
     }

@@ -34,7 +34,7 @@ abstract class SqlSharedRenewalsContract extends SharedRenewalsContract {
   }
 
   final void createUser(String user, String privileges) throws Exception {
-    var unused = probe().index(Leading.ORDERS); // The tables exist after this.
+    var _ = probe().index(Leading.ORDERS); // The tables exist after this.
     Stores.execute(server().url(), userStatement(user));
     for (String table : List.of("incumbent_election", "incumbent_coordinator")) {
       Stores.execute(server().url(), "GRANT " + privileges + " ON " + table + " TO " + user);

@@ -151,7 +151,7 @@ final class SqliteFileTest {
         for (Future<String> id : ids) {
           found.add(id.get(60, TimeUnit.SECONDS));
         }
-        assertThat(found).containsOnly(found.get(0));
+        assertThat(found).containsOnly(found.getFirst());
       }
     } finally {
       threads.shutdownNow();

@@ -162,7 +162,7 @@ abstract class StalledPrimaryContract {
     String url = pair.url(driver, database, "clerk").replaceFirst(",[^/]+", "");
     StoreTimeouts hasty = new StoreTimeouts(Duration.ofMillis(400));
     try (JdbcLeaseStore patient = Stores.open(url)) {
-      var unused = awaitServer(patient);
+      var _ = awaitServer(patient);
       long before = abortedLogins();
       pair.primary().stall();
       try (JdbcLeaseStore store = Stores.open(url, hasty)) {
@@ -195,7 +195,7 @@ abstract class StalledPrimaryContract {
       JdbcLeaseStore store = Stores.open(url, TIMEOUTS);
       BackendReport report = patient.inspect();
       assertThat(report.detail()).doesNotContain("writable");
-      var unused = awaitServer(store);
+      var _ = awaitServer(store);
       return store;
     }
   }
@@ -208,7 +208,7 @@ abstract class StalledPrimaryContract {
   private static Optional<String> findServer(JdbcLeaseStore store) {
     try {
       return store.sight(ORDERS).server();
-    } catch (IncumbentException e) {
+    } catch (IncumbentException _) {
       return Optional.empty();
     }
   }

@@ -60,7 +60,7 @@ abstract class StoreContract extends LeaseStoreKit {
                 url, "UPDATE incumbent_election SET body = '' WHERE election = '" + election + "'");
     Matcher server = SERVER.matcher(url);
     if (!server.find()) {
-      return StoreUnderTest.local((port, call) -> open(url, new StoreTimeouts(call)))
+      return StoreUnderTest.local((_, call) -> open(url, new StoreTimeouts(call)))
           .deletedBy(deletion)
           .damagedBy(damage);
     }
@@ -233,7 +233,7 @@ abstract class StoreContract extends LeaseStoreKit {
   void fillsAPageDespiteRowsWithInvalidNames() throws Exception {
     String url = emptyDatabase();
     try (JdbcLeaseStore store = open(url, new StoreTimeouts(Duration.ofSeconds(30)))) {
-      var unused = store.clusterId();
+      var _ = store.clusterId();
       for (String name : List.of("a", "b", "c", "d")) {
         var stored = new StoredRecord(1, 0, "", Bytes.utf8(name));
         assertThat(store.compareAndSet(new ElectionName(name), 0, stored)).isTrue();

@@ -56,7 +56,7 @@ final class Stores {
    */
   static void connect(JdbcLeaseStore store) {
     try {
-      List<ElectionName> unused = store.list("", "", 1);
+      List<ElectionName> _ = store.list("", "", 1);
     } catch (UnavailableException e) {
       assertThat(e).hasStackTraceContaining("obtaining a connection took");
     }

@@ -35,7 +35,7 @@ final class TappedDatabase {
   }
 
   JdbcLeaseStore open(Duration callTimeout) {
-    DataSource source = proxy(DataSource.class, (self, method, arguments) -> connect());
+    DataSource source = proxy(DataSource.class, (_, _, _) -> connect());
     JdbcAddress address = JdbcAddress.of(source, Optional.empty());
     return new JdbcLeaseStore(
         address, new StoreTimeouts(callTimeout), address.dialect().capabilities());
@@ -44,7 +44,7 @@ final class TappedDatabase {
   /** Makes a call, and returns once its first statement is held up. */
   Hold hold(Runnable call) throws InterruptedException {
     statements.clear();
-    Hold hold = holdNext(sql -> true);
+    Hold hold = holdNext(_ -> true);
     call.run();
     Await.until(hold.reached());
     return hold;

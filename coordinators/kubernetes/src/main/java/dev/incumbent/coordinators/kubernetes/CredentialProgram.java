@@ -49,7 +49,7 @@ final class CredentialProgram {
         return Optional.ofNullable(Serialization.unmarshal(text, ExecCredential.class))
             .map(it -> it.status);
       }
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException _) {
       // A parser's error quotes the output. The call that the server rejects names the program.
       return Optional.empty();
     }

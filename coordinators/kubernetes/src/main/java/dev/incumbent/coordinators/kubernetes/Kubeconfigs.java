@@ -64,7 +64,7 @@ final class Kubeconfigs {
   private static Config readFile(String file, @Nullable String context) {
     try {
       return Config.fromKubeconfig(context, new File(file));
-    } catch (NoSuchMethodError beforeVersion7) {
+    } catch (NoSuchMethodError _) {
       @SuppressWarnings("deprecation") // Version 6.13 has no other method that takes a context.
       Config config = Config.fromKubeconfig(context, text(new File(file)), file);
       return config;
@@ -108,7 +108,7 @@ final class Kubeconfigs {
   private static Collection<String> defaultFiles() {
     try {
       return Config.getKubeconfigFilenames();
-    } catch (NoSuchMethodError beforeVersion7) {
+    } catch (NoSuchMethodError _) {
       try {
         return List.of((String) Config.class.getMethod("getKubeconfigFilename").invoke(null));
       } catch (ReflectiveOperationException e) {

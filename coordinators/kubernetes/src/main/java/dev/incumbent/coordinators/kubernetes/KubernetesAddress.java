@@ -110,7 +110,7 @@ record KubernetesAddress(
   private static Config read(String label, @Nullable String file, @Nullable String context) {
     try {
       return Kubeconfigs.read(file, context);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       // Omit the cause: parser errors quote the input, which contains credentials.
       throw refused(label, "the kubeconfig cannot be read");
     }

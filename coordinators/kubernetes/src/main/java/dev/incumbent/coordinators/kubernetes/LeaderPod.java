@@ -151,7 +151,7 @@ final class LeaderPod {
       if (!thread.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS)) {
         thread.shutdownNow();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       thread.shutdownNow();
       Thread.currentThread().interrupt();
     }

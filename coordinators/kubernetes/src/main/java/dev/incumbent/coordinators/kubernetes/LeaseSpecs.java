@@ -47,7 +47,7 @@ final class LeaseSpecs {
           .lease()
           .map(it ->
               new Leading(it.token().value(), it.ttlMillis(), it.heartbeat() == state.index()));
-    } catch (CodecException e) {
+    } catch (CodecException _) {
       return Optional.empty();
     }
   }
@@ -69,7 +69,7 @@ final class LeaseSpecs {
           .view()
           .filter(it -> it.conditions().paused())
           .isPresent();
-    } catch (CodecException e) {
+    } catch (CodecException _) {
       return false;
     }
   }

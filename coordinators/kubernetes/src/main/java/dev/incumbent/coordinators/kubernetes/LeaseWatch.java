@@ -66,7 +66,7 @@ final class LeaseWatch {
         closed.await(Math.max(pauseMillis, askedMillis), TimeUnit.MILLISECONDS);
         pauseMillis = Math.min(2 * pauseMillis, LONGEST_RETRY_MILLIS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

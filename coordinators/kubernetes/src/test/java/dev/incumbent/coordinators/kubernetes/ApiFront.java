@@ -102,7 +102,7 @@ final class ApiFront implements AutoCloseable {
       HttpResponse<String> answer = forward(exchange, body);
       TimeUnit.NANOSECONDS.sleep(answerAtNanos - System.nanoTime());
       send(exchange, answer.code(), answer.body());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

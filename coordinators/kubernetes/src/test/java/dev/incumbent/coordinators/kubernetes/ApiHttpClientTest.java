@@ -144,10 +144,10 @@ final class ApiHttpClientTest {
 
   @Test
   void verifiesTheCertificateAgainstTlsServerName() throws IOException {
-    assertThat(identity(BY_ADDRESS + ", tls-server-name: localhost", TOKEN, config -> {}))
+    assertThat(identity(BY_ADDRESS + ", tls-server-name: localhost", TOKEN, _ -> {}))
         .isEqualTo("Bearer fixed");
     for (String wrong : new String[] {"", ", tls-server-name: other.example"}) {
-      assertThatThrownBy(() -> identity(BY_ADDRESS + wrong, TOKEN, config -> {}))
+      assertThatThrownBy(() -> identity(BY_ADDRESS + wrong, TOKEN, _ -> {}))
           .isInstanceOf(UnavailableException.class)
           .hasMessageContaining("No subject alternative");
     }
@@ -155,7 +155,7 @@ final class ApiHttpClientTest {
 
   @Test
   void logsInWithAnEcKeyInPkcs8Format() throws IOException {
-    assertThat(identity(BY_NAME, "client-certificate: one.crt, client-key: one.key", config -> {}))
+    assertThat(identity(BY_NAME, "client-certificate: one.crt, client-key: one.key", _ -> {}))
         .isEqualTo("CN=anna");
   }
 
@@ -164,7 +164,7 @@ final class ApiHttpClientTest {
     String user =
         "auth-provider: {name: oidc, config: {client-id: app, id-token: expired, refresh-token: again,"
             + (" idp-issuer-url: '" + issuer() + "'}}");
-    assertThat(identity(BY_NAME, user, config -> {})).isEqualTo("Bearer fresh");
+    assertThat(identity(BY_NAME, user, _ -> {})).isEqualTo("Bearer fresh");
   }
 
   @Test
@@ -176,7 +176,7 @@ final class ApiHttpClientTest {
 
   @Test
   void namesTheProxyThatRefuses() {
-    Future<?> unused = threads.submit(() -> serveProxy(403));
+    Future<?> _ = threads.submit(() -> serveProxy(403));
     assertThatThrownBy(() -> identity(BY_NAME, TOKEN, proxyExcept()))
         .isInstanceOf(UnavailableException.class)
         .hasMessageContaining("via the proxy 127.0.0.1:" + proxy.getLocalPort())
@@ -207,13 +207,13 @@ final class ApiHttpClientTest {
   void tunnelsThroughTheKubeconfigsProxyUrl() throws Exception {
     Future<String> request = threads.submit(() -> serveProxy(200));
     String cluster = BY_NAME + ", proxy-url: 'http://127.0.0.1:" + proxy.getLocalPort() + "'";
-    assertThat(identity(cluster, TOKEN, config -> {})).isEqualTo("Bearer fixed");
+    assertThat(identity(cluster, TOKEN, _ -> {})).isEqualTo("Bearer fixed");
     assertThat(request).succeedsWithin(PATIENCE).asString().startsWith("CONNECT localhost:");
   }
 
   @Test
   void explainsHowToLogInToTheProxy() {
-    Future<?> unused = threads.submit(() -> serveProxy(407));
+    Future<?> _ = threads.submit(() -> serveProxy(407));
     assertThatThrownBy(() -> identity(BY_NAME, TOKEN, proxyExcept()))
         .isInstanceOf(UnavailableException.class)
         .hasMessageContainingAll("requires a login", "-Djdk.http.auth.tunneling.disabledSchemes=")
@@ -374,7 +374,7 @@ final class ApiHttpClientTest {
     String identity;
     try {
       identity = ((HttpsExchange) exchange).getSSLSession().getPeerPrincipal().getName();
-    } catch (SSLPeerUnverifiedException e) {
+    } catch (SSLPeerUnverifiedException _) {
       identity = exchange.getRequestHeaders().getFirst("Authorization");
     }
     if (identity == null) {
@@ -413,8 +413,7 @@ final class ApiHttpClientTest {
           status == 407 ? "Proxy-Authenticate: Basic realm=p\r\nContent-Length: 0\r\n" : "";
       near.getOutputStream()
           .write(("HTTP/1.1 " + status + " \r\n" + challenge + "\r\n").getBytes(UTF_8));
-      Future<?> unused =
-          threads.submit(() -> far.getInputStream().transferTo(near.getOutputStream()));
+      Future<?> _ = threads.submit(() -> far.getInputStream().transferTo(near.getOutputStream()));
       in.transferTo(far.getOutputStream());
       return request.toString();
     }

@@ -186,7 +186,7 @@ final class ApiServer implements StoreServer {
   private static boolean isReady(KubernetesClient client) {
     try {
       return "ok".equals(client.raw("/readyz"));
-    } catch (KubernetesClientException e) {
+    } catch (KubernetesClientException _) {
       return false;
     }
   }

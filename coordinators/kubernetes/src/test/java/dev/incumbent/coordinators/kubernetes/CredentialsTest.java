@@ -65,7 +65,7 @@ final class CredentialsTest {
   private static boolean isReadable(KubernetesLeaseStore store) {
     try {
       return store.read(ORDERS).isPresent();
-    } catch (UnavailableException e) {
+    } catch (UnavailableException _) {
       return false;
     }
   }

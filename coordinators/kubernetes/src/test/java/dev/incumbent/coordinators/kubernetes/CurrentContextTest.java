@@ -51,10 +51,10 @@ final class CurrentContextTest {
   void readsButDoesNotCampaignWhereOnlyThatContextLeads(String uri) throws Exception {
     try (Coordinator client = Coordinators.connect(uri, ClientConfig.of("laptop"))) {
       assertThatIllegalArgumentException()
-          .isThrownBy(() -> client.campaign(PRICES, it -> {}))
+          .isThrownBy(() -> client.campaign(PRICES, _ -> {}))
           .withMessageContainingAll("outside a pod", "kubernetes://NAMESPACE");
       assertThatIllegalArgumentException()
-          .isThrownBy(() -> client.campaign(PRICES, it -> {}, Duration.ofSeconds(20)));
+          .isThrownBy(() -> client.campaign(PRICES, _ -> {}, Duration.ofSeconds(20)));
 
       var page = Await.answer(client.elections().list("", "", 1, Freshness.LINEARIZABLE));
       assertThat(page.value().elections()).isEmpty();
@@ -82,7 +82,7 @@ final class CurrentContextTest {
   private static void awaitLeadership(String uri) throws InterruptedException {
     CountDownLatch leads = new CountDownLatch(1);
     try (Coordinator client = Coordinators.connect(uri, ClientConfig.of("laptop"))) {
-      client.campaign(PRICES, it -> leads.countDown());
+      client.campaign(PRICES, _ -> leads.countDown());
       Await.until(leads);
     }
   }

@@ -70,7 +70,7 @@ final class LeaderPodTest {
     String url = cluster.url(cluster.port(), namespace);
     Coordinator one = Leading.connect(url + "&pod=web-0");
     try (Coordinator two = Leading.connect(url + "&pod=web-1")) {
-      Leadership unused = Leading.next(Leading.leaderships(one, "a"));
+      Leadership _ = Leading.next(Leading.leaderships(one, "a"));
       BlockingQueue<Leadership> next = Leading.leaderships(two, "b");
       Leading.awaitThat("only the leader's", () -> labelled(namespace).equals(List.of("web-0")));
       one.close();
@@ -89,7 +89,7 @@ final class LeaderPodTest {
     String namespace = cluster.newNamespace();
     make(namespace, "web-0");
     try (Coordinator one = Leading.connect(cluster.url(cluster.port(), namespace) + "&pod=web-0")) {
-      Leadership unused = Leading.next(Leading.leaderships(one, "a"));
+      Leadership _ = Leading.next(Leading.leaderships(one, "a"));
       Leading.awaitThat("it is there", () -> labelled(namespace).equals(List.of("web-0")));
       client
           .pods()

@@ -39,7 +39,7 @@ final class LeaseFormatTest {
     StoredRecord first = new StoredRecord(1, 0, "", Bytes.utf8(""));
     List<LeaseFormat.Written> writes =
         IntStream.range(0, 10_000)
-            .mapToObj(i -> LeaseFormat.Written.of(Leading.ORDERS, "id", LeaseView.NONE, first))
+            .mapToObj(_ -> LeaseFormat.Written.of(Leading.ORDERS, "id", LeaseView.NONE, first))
             .toList();
     for (int i = 1; i < writes.size(); i++) {
       LeaseView made = LeaseView.of(writes.get(i).create("elections", "orders"));

@@ -37,7 +37,7 @@ final class ManifestsTest {
       for (GenericKubernetesResource role : of("Role")) {
         List<String> resources = role.get("rules", 0, "resources");
         List<String> verbs = role.get("rules", 0, "verbs");
-        verbs.forEach(verb -> allowed.add(verb + " " + resources.get(0)));
+        verbs.forEach(verb -> allowed.add(verb + " " + resources.getFirst()));
       }
       String namespace = cluster.newNamespace();
       client
@@ -62,7 +62,7 @@ final class ManifestsTest {
   private static void lead(MockCluster cluster, String namespace) throws Exception {
     String url = cluster.url(cluster.port(), namespace) + "&pod=web-0";
     try (Coordinator coordinator = Leading.connect(url)) {
-      Leadership unused = Leading.next(Leading.leaderships(coordinator, "a"));
+      Leadership _ = Leading.next(Leading.leaderships(coordinator, "a"));
       Leading.awaitThat(
           "its pod is labelled", () -> asked(cluster, namespace).contains("patch pods"));
     }
@@ -95,10 +95,10 @@ final class ManifestsTest {
 
   @Test
   void theServiceSelectsTheLabelThatTheLeadersPodHas() throws Exception {
-    GenericKubernetesResource deployment = of("Deployment").get(0);
+    GenericKubernetesResource deployment = of("Deployment").getFirst();
     Map<String, String> labels = deployment.get("spec", "template", "metadata", "labels");
     List<String> command = deployment.get("spec", "template", "spec", "containers", 0, "command");
-    Map<String, String> selected = of("Service").get(0).get("spec", "selector");
+    Map<String, String> selected = of("Service").getFirst().get("spec", "selector");
     String label = LeaderPod.PREFIX + LeaseNames.labelOf(new ElectionName(command.get(2)));
     assertThat(selected)
         .containsAllEntriesOf(labels)

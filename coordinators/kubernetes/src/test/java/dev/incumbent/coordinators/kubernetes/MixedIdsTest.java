@@ -57,7 +57,7 @@ final class MixedIdsTest {
   private static long leadOnce(String url, ElectionName election) throws Exception {
     CompletableFuture<Leadership> first = new CompletableFuture<>();
     try (Coordinator ours = Leading.connect(url)) {
-      var unused =
+      var _ =
           ours.campaign(
               CampaignConfig.of(election, new CandidateName("ours")).build(),
               leadership -> {

@@ -24,8 +24,7 @@ final class OtherElector implements AutoCloseable {
    * @param releases whether it gives its Lease back at its end
    */
   OtherElector(KubernetesClient client, String namespace, String identity, boolean releases) {
-    LeaderCallbacks callbacks =
-        new LeaderCallbacks(() -> leads.complete(null), () -> {}, unused -> {});
+    LeaderCallbacks callbacks = new LeaderCallbacks(() -> leads.complete(null), () -> {}, _ -> {});
     running =
         new LeaderElector(
                 client,

@@ -55,9 +55,9 @@ final class OtherRecordsTest {
             "waiting",
             Optional.of(Duration.ofSeconds(2)));
     try (Coordinator waiting = Coordinators.connect(url, impatient)) {
-      Candidacy unused =
+      Candidacy _ =
           waiting.campaign(
-              CampaignConfig.of(SPOILT, new CandidateName("waiting")).build(), leadership -> {});
+              CampaignConfig.of(SPOILT, new CandidateName("waiting")).build(), _ -> {});
 
       Leadership next =
           Leading.leaderships(waiting, "waiting").poll(10 * Leading.TTL_SECONDS, TimeUnit.SECONDS);
@@ -70,7 +70,7 @@ final class OtherRecordsTest {
   private void crashAsLeader(String url) throws Exception {
     Step leads;
     try (Coordinator crashing = Leading.connect(url)) {
-      Leadership unused = Leading.next(Leading.leaderships(crashing, "crashing"));
+      Leadership _ = Leading.next(Leading.leaderships(crashing, "crashing"));
       leads = cluster.backup(Leading.ORDERS);
     }
     leads.run();

@@ -78,7 +78,7 @@ final class OverloadTest {
     try (Coordinator ours = Leading.connect(url)) {
       Leadership leadership = Leading.next(Leading.leaderships(ours, "ours"));
       front.throttleListings();
-      var unused = ours.elections().list("", "", 1, Freshness.LINEARIZABLE);
+      var _ = ours.elections().list("", "", 1, Freshness.LINEARIZABLE);
       Leading.awaitThat("the listing is throttled", () -> front.throttledListings() > 0);
       Duration longerThanTheLease = Duration.ofSeconds(Leading.TTL_SECONDS + 2);
       assertThat(leadership.stopSignal().await(longerThanTheLease)).as("stopped").isFalse();
@@ -96,7 +96,7 @@ final class OverloadTest {
   @Test
   void theWatchWaitsForRetryAfter() {
     try (KubernetesLeaseStore store = open()) {
-      store.onChange(election -> {});
+      store.onChange(_ -> {});
       Await.until("it asks again", () -> front.watchNanos().size() >= 2);
       assertThat(Duration.ofNanos(front.watchNanos().get(1) - front.watchNanos().get(0)))
           .isGreaterThanOrEqualTo(ApiFront.RETRY_AFTER);

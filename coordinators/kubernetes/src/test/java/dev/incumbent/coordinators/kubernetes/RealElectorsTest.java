@@ -232,7 +232,7 @@ final class RealElectorsTest {
   void anotherElectorStaysOutWhileTheElectionIsPaused() throws Exception {
     try (Coordinator operator = Leading.connect(url)) {
       try (Coordinator ours = Leading.connect(url)) {
-        Leadership unused = Leading.next(Leading.leaderships(ours, "ours"));
+        Leadership _ = Leading.next(Leading.leaderships(ours, "ours"));
         Await.answer(operator.elections().operate(Leading.ORDERS, new OperatorAct.Pause()));
         assertThat(spec().getHolderIdentity()).isEqualTo("ours");
         assertThat(spec().getLeaseDurationSeconds()).isGreaterThan(365 * 86_400);
@@ -283,7 +283,7 @@ final class RealElectorsTest {
           try {
             lock.update(client, new LeaderElectionRecord(holder, duration, now, now, 1));
             return true;
-          } catch (io.fabric8.kubernetes.client.KubernetesClientException e) {
+          } catch (io.fabric8.kubernetes.client.KubernetesClientException _) {
             return false;
           }
         });
@@ -293,7 +293,7 @@ final class RealElectorsTest {
   void otherToolsCanReadTheLeader() throws Exception {
     Coordinator ours = Leading.connect(url);
     try {
-      Leadership unused = Leading.next(Leading.leaderships(ours, "ours"));
+      Leadership _ = Leading.next(Leading.leaderships(ours, "ours"));
       LeaseSpec led = spec();
       assertThat(led.getHolderIdentity()).isEqualTo("ours");
       assertThat(led.getLeaseDurationSeconds()).isEqualTo(Leading.TTL_SECONDS + 1);

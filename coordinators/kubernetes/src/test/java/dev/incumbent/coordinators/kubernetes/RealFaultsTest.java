@@ -25,6 +25,6 @@ final class RealFaultsTest extends StoreFaultsKit {
   protected StoreUnderFaults store() {
     return StoreUnderFaults.of(server, Duration.ofSeconds(4))
         .deletedBy(server::delete)
-        .restoredBy(election -> server.backup());
+        .restoredBy(_ -> server.backup());
   }
 }

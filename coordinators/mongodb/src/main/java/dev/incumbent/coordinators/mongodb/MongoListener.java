@@ -55,7 +55,7 @@ final class MongoListener implements AutoCloseable {
           }
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -80,7 +80,7 @@ final class MongoUri {
     }
     try {
       // The driver would look up the TXT record of a mongodb+srv host here.
-      ConnectionString parsed = new ConnectionString(driverText(), (name, type) -> List.of());
+      ConnectionString parsed = new ConnectionString(driverText(), (_, _) -> List.of());
       if (parsed.getCollection() != null) {
         throw new IllegalArgumentException("a database name cannot contain a dot");
       }
@@ -132,7 +132,7 @@ final class MongoUri {
         Class.forName(COMPRESSOR_CLASSES.get(name), false, MongoCompressor.class.getClassLoader());
       }
       return false;
-    } catch (ClassNotFoundException e) {
+    } catch (ClassNotFoundException _) {
       warn("the compressor " + name + " is ignored, because its library is missing. Use zlib");
       return true;
     }

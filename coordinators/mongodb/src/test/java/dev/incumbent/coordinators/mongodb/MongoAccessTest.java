@@ -91,7 +91,7 @@ final class MongoAccessTest {
   @Test
   void takesAnyPasswordFromTheEnvironment() {
     String password = "a+b $1\\ @:/%?&é";
-    var unused =
+    var _ =
         server.run(
             new Document("createUser", database)
                 .append("pwd", password)
@@ -131,7 +131,7 @@ final class MongoAccessTest {
     try (LeaseStore old = open(url);
         LeaseStore fresh = open(url)) {
       assertThat(write(old, 0)).isTrue();
-      var unused = MongoStores.edit(url, records -> records.deleteMany(new Document()));
+      var _ = MongoStores.edit(url, records -> records.deleteMany(new Document()));
       assertLost(old);
       assertThat(write(fresh, 0)).isTrue();
       assertLost(old);
@@ -147,7 +147,7 @@ final class MongoAccessTest {
 
   @Test
   void reportsADocumentThatIsNoRecord() {
-    var unused = MongoStores.edit(url, records -> records.insertOne(new Document("_id", "orders")));
+    var _ = MongoStores.edit(url, records -> records.insertOne(new Document("_id", "orders")));
     try (LeaseStore store = open(url)) {
       assertThatThrownBy(() -> store.read(ORDERS))
           .isInstanceOf(UnavailableException.class)

@@ -45,7 +45,7 @@ final class MongoFailoverTest {
       CompletableFuture<Leadership> next = new CompletableFuture<>();
       Candidacy candidacy = campaign(one, "a", led);
       Leadership first = Await.answer(led);
-      var unused = campaign(two, "b", next);
+      var _ = campaign(two, "b", next);
 
       servers.killPrimary();
       Duration left = first.remaining();
@@ -81,11 +81,11 @@ final class MongoFailoverTest {
         members.add(new MongoServer("--replSet", "rs"));
         members.get(i).launch();
       }
-      members.get(0).initiate(members, members.get(2));
-      String url = "mongodb://" + members.get(0).host() + "/elections?replicaSet=rs";
+      members.getFirst().initiate(members, members.get(2));
+      String url = "mongodb://" + members.getFirst().host() + "/elections?replicaSet=rs";
       try (LeaseStore store = MongoStores.open(url, Duration.ofSeconds(3))) {
         Await.until(() -> catchThrowable(store::ping) == null);
-        boolean isFirst = MongoServer.isPrimary(members.get(0).run(new Document("hello", 1)));
+        boolean isFirst = MongoServer.isPrimary(members.getFirst().run(new Document("hello", 1)));
         MongoServer secondary = members.get(isFirst ? 1 : 0);
         secondary.stop();
         Await.until(() ->

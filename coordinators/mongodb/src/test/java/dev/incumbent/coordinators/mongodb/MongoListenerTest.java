@@ -16,14 +16,14 @@ final class MongoListenerTest {
     String url = server.url(server.port(), MongoServer.newDatabase());
     AtomicInteger changes = new AtomicInteger();
     try (MongoLeaseStore store = MongoStores.open(url, Duration.ofSeconds(30))) {
-      store.onChange(name -> {
+      store.onChange(_ -> {
         if (changes.incrementAndGet() == 1) {
           throw new StackOverflowError("planted");
         }
       });
       Await.until(() -> {
         Document record = new Document("_id", UUID.randomUUID().toString());
-        var unused = MongoStores.edit(url, it -> it.insertOne(record));
+        var _ = MongoStores.edit(url, it -> it.insertOne(record));
         return changes.get() > 1;
       });
     }

@@ -18,7 +18,7 @@ public final class MongoReplicaSet implements StoreServer, AutoCloseable {
       members.add(new MongoServer("--replSet", "rs"));
       members.get(i).launch();
     }
-    members.get(0).initiate(members);
+    members.getFirst().initiate(members);
     awaitMembers();
   }
 

@@ -69,7 +69,7 @@ public final class MongoServer implements StoreServer {
     server.launch();
     server.initiate(List.of(server));
     server.await("is primary", MongoServer::isPrimary);
-    var unused = server.run(user("root", "root"));
+    var _ = server.run(user("root", "root"));
     server.login = "root:" + PASSWORD + "@";
     return server;
   }
@@ -87,7 +87,7 @@ public final class MongoServer implements StoreServer {
   void initiate(List<MongoServer> servers, MongoServer... arbiters) {
     List<Document> members = new ArrayList<>();
     for (MongoServer server : servers) {
-      server.await("listens", hello -> true);
+      server.await("listens", _ -> true);
       members.add(
           new Document("_id", members.size())
               .append("host", server.host())
@@ -97,7 +97,7 @@ public final class MongoServer implements StoreServer {
         new Document("electionTimeoutMillis", 3_000).append("heartbeatIntervalMillis", 500);
     Document config =
         new Document("_id", "rs").append("members", members).append("settings", settings);
-    var unused = run(new Document("replSetInitiate", config));
+    var _ = run(new Document("replSetInitiate", config));
   }
 
   /** Creates a user with only these privileges, and returns its URL. */
@@ -115,10 +115,10 @@ public final class MongoServer implements StoreServer {
   /** Gives a user a new password, and returns it. The first call creates the user. */
   String rotate(String name) {
     if (run(new Document("usersInfo", name)).getList("users", Document.class).isEmpty()) {
-      var unused = run(user(name, "root"));
+      var _ = run(user(name, "root"));
     }
     String password = "p@ss/" + UUID.randomUUID();
-    var unused = run(new Document("updateUser", name).append("pwd", password));
+    var _ = run(new Document("updateUser", name).append("pwd", password));
     return password;
   }
 
@@ -190,7 +190,7 @@ public final class MongoServer implements StoreServer {
             try {
               return condition.test(
                   client.getDatabase("admin").runCommand(new Document("hello", 1)));
-            } catch (MongoException e) {
+            } catch (MongoException _) {
               return false;
             }
           });

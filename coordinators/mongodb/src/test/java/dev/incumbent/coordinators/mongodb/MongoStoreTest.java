@@ -19,7 +19,7 @@ final class MongoStoreTest extends LeaseStoreKit {
         .deletedBy(name -> MongoStores.delete(server.url(server.port(), database), name.value()))
         .damagedBy(name -> {
           Document key = new Document("_id", name.value());
-          var unused =
+          var _ =
               MongoStores.edit(server.url(server.port(), database), it -> it.replaceOne(key, key));
         })
         .rotatedBy(

@@ -25,6 +25,6 @@ final class MongoStores {
   }
 
   static void delete(String url, Object key) {
-    var unused = edit(url, records -> records.deleteOne(new Document("_id", key)));
+    var _ = edit(url, records -> records.deleteOne(new Document("_id", key)));
   }
 }

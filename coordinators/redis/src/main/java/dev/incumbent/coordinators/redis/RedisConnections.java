@@ -137,7 +137,7 @@ public final class RedisConnections implements AutoCloseable {
   }
 
   private InetSocketAddress primary(long deadlineNanos, Runnable check) {
-    return sentinels.map(it -> it.primary(deadlineNanos, check)).orElse(address.hosts().get(0));
+    return sentinels.map(it -> it.primary(deadlineNanos, check)).orElse(address.hosts().getFirst());
   }
 
   private Object use(
@@ -188,7 +188,7 @@ public final class RedisConnections implements AutoCloseable {
           boolean due = System.nanoTime() - kept.get().untilNanos() >= 0;
           return due ? watched(link, write, it -> check(it, deadlineNanos)) : kept.get();
         }
-      } catch (JedisException | IncumbentException e) {
+      } catch (JedisException | IncumbentException _) {
         // A new connection reports the problem, if it persists.
       }
       discard(link);

@@ -121,12 +121,12 @@ final class RedisLeaseStore implements LeaseStore, ForgetfulStore {
   public String clusterId() {
     if (knownId().isEmpty()) {
       // Reads first, so that an observer needs no permission to write.
-      String found = texts(connections.read(timeout, "MGET", idKey())).get(0);
+      String found = texts(connections.read(timeout, "MGET", idKey())).getFirst();
       if (found.isEmpty()) {
         if (!createsId) {
           throw StoredClusterId.missing();
         }
-        found = text(run(IDENTIFY, List.of(idKey()), address.derivedId(prefix)).get(0));
+        found = text(run(IDENTIFY, List.of(idKey()), address.derivedId(prefix)).getFirst());
       }
       if (found.isEmpty()) {
         throw RedisErrors.denied(address, "key '" + idKey() + "' is empty. Delete it");
@@ -151,7 +151,7 @@ final class RedisLeaseStore implements LeaseStore, ForgetfulStore {
       Object settings =
           connections.read(timeout, "CONFIG", "GET", "appendfsync", "no-appendfsync-on-rewrite");
       return Optional.of(texts(settings).containsAll(List.of("always", "no")));
-    } catch (StoreDeniedException | RejectedException e) {
+    } catch (StoreDeniedException | RejectedException _) {
       // Hosted servers disable CONFIG.
       return Optional.empty();
     }

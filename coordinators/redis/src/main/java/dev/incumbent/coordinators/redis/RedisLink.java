@@ -115,7 +115,7 @@ final class RedisLink implements AutoCloseable {
   public void close() {
     try {
       socket.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The connection is unusable either way.
     }
   }

@@ -38,7 +38,7 @@ final class RedisLoop implements AutoCloseable {
         }
         Thread.sleep(RETRY_MILLIS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       // Interrupted by close().
     }
   }

@@ -61,7 +61,7 @@ final class RedisSentinels implements AutoCloseable {
         long leftNanos = deadlineNanos - System.nanoTime();
         TimeUnit.NANOSECONDS.timedWait(this, Math.min(leftNanos, POLL_EVERY.toNanos() / 5));
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     return primary.orElseThrow(this::failure).server();

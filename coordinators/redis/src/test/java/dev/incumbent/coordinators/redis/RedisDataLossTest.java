@@ -65,7 +65,7 @@ final class RedisDataLossTest {
       campaign(coordinator, "first");
       awaitLeader("first");
       server.stop();
-      Await.until("the lease expires", () -> leaderships.get(0).remaining().isZero());
+      Await.until("the lease expires", () -> leaderships.getFirst().remaining().isZero());
       server.start();
       awaitLeader("first");
       assertThat(leaderships).hasSizeGreaterThan(1);
@@ -191,7 +191,7 @@ final class RedisDataLossTest {
     try {
       String server = store.sight(ORDERS).server().orElseThrow();
       return expected.text("INFO").contains("master_replid:" + server);
-    } catch (IncumbentException e) {
+    } catch (IncumbentException _) {
       return false;
     }
   }
@@ -200,11 +200,11 @@ final class RedisDataLossTest {
   void reportsSentinelMistakesAndToleratesADeadSentinel() throws Exception {
     try (SentinelGroup group = new SentinelGroup(ServerProgram.REDIS)) {
       String uri = group.url("");
-      assertDenied("redis://127.0.0.1:" + group.sentinels().get(0).port(), "is a Sentinel");
+      assertDenied("redis://127.0.0.1:" + group.sentinels().getFirst().port(), "is a Sentinel");
       assertDenied(uri.replace("=main", "=other"), "not a Sentinel that monitors 'other'");
       group.sentinels().forEach(it -> it.call("ACL", "SETUSER", "default", ">sentinel-secret"));
       assertDenied(uri, "INCUMBENT_REDIS_SENTINEL_PASSWORD");
-      group.sentinels().get(0).close();
+      group.sentinels().getFirst().close();
       try (RedisLeaseStore store =
           RedisStores.open(uri, Map.of("INCUMBENT_REDIS_SENTINEL_PASSWORD", "sentinel-secret"))) {
         assertThat(store.read(ORDERS)).isEmpty();

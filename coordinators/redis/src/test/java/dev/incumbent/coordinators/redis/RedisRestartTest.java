@@ -38,7 +38,7 @@ final class RedisRestartTest {
         TcpProxy proxy = new TcpProxy(server.port());
         Coordinator old = Leading.connect(server.url(proxy.port()), TTL)) {
       if (hasSnapshot) {
-        Await.answer(old.campaign(candidate("earlier").build(), leadership -> {}).finished());
+        Await.answer(old.campaign(candidate("earlier").build(), _ -> {}).finished());
         Await.until(() -> holder(server).isEmpty());
         server.call("SAVE");
       }
@@ -50,7 +50,7 @@ final class RedisRestartTest {
 
       try (Coordinator started = Leading.connect(server.url(), TTL)) {
         CompletableFuture<Duration> overlap = new CompletableFuture<>();
-        var unused = Leading.lead(started, "second", it -> overlap.complete(first.remaining()));
+        var _ = Leading.lead(started, "second", _ -> overlap.complete(first.remaining()));
         assertThat(Await.answer(overlap)).isZero();
       }
     }

@@ -93,7 +93,7 @@ public final class RedisServer
     }
     try {
       return text("PING").equals("PONG");
-    } catch (UncheckedIOException | JedisException e) {
+    } catch (UncheckedIOException | JedisException _) {
       return false;
     }
   }

@@ -19,7 +19,7 @@ final class ReplaceableServer implements StoreServer {
     ReplaceableServer server = new ReplaceableServer(program);
     return StoreUnderFaults.of(server, Duration.ofSeconds(3))
         .failingOverBy(server::failOver)
-        .deletedBy(election -> server.current.call("FLUSHALL"))
+        .deletedBy(_ -> server.current.call("FLUSHALL"))
         .restoredBy(election -> {
           String key = "incumbent:election:" + election.value();
           Object backup = server.current.call("DUMP", key);

@@ -81,7 +81,7 @@ public final class SentinelGroup implements AutoCloseable {
   private boolean isPromoted() {
     try {
       return replica.text("INFO").contains("role:master");
-    } catch (JedisConnectionException e) {
+    } catch (JedisConnectionException _) {
       // A Sentinel disconnects the clients of the server that it promotes.
       return false;
     }

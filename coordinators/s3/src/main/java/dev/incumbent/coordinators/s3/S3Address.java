@@ -76,7 +76,7 @@ public record S3Address(
         Optional.ofNullable(options.get("region"))
             .or(() -> variable(environment, "AWS_REGION"))
             .or(() -> variable(environment, "AWS_DEFAULT_REGION"))
-            .or(() -> endpoint.map(it -> "us-east-1"))
+            .or(() -> endpoint.map(_ -> "us-east-1"))
             .orElseThrow(
                 () -> invalid(uri, "it has no region. Add ?region=REGION, or set AWS_REGION"));
     if (!REGION.matcher(region).matches()) {
@@ -127,7 +127,7 @@ public record S3Address(
         throw invalid(uri, expected);
       }
       return endpoint;
-    } catch (URISyntaxException e) {
+    } catch (URISyntaxException _) {
       // Omit the cause, which contains the input.
       throw invalid(uri, expected);
     }
@@ -154,7 +154,7 @@ public record S3Address(
     }
     return Optional.of(
         Secrets.fromEnvironment("AWS_SESSION_TOKEN", environment)
-            .filter(token -> login.isEmpty())
+            .filter(_ -> login.isEmpty())
             .<AwsCredentials>map(token -> AwsSessionCredentials.create(id.get(), secret, token))
             .orElseGet(() -> AwsBasicCredentials.create(id.get(), secret)));
   }

@@ -64,7 +64,7 @@ final class S3AtomicityProbe {
       return judge(all(threads, keys).stream().flatMap(List::stream).toList());
     } catch (IncumbentException e) {
       return Atomicity.unknown(e.failure().message());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return Atomicity.unknown("the check was interrupted");
     } finally {
@@ -157,7 +157,7 @@ final class S3AtomicityProbe {
           bucket.delete(object.key(), TIMEOUT);
         }
       }
-    } catch (IncumbentException e) {
+    } catch (IncumbentException _) {
       // A later probe deletes them.
     }
   }

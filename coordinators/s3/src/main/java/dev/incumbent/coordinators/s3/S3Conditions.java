@@ -111,7 +111,7 @@ public final class S3Conditions {
     }
     lock(timeLeft);
     try {
-      failed = failed.filter(it -> System.nanoTime() - failedNanos < REJECTED_FOR.toNanos());
+      failed = failed.filter(_ -> System.nanoTime() - failedNanos < REJECTED_FOR.toNanos());
       // Probe twice: the first PUT may have created the scratch object.
       if (failed.isEmpty()
           && !passed.contains(probe)
@@ -143,7 +143,7 @@ public final class S3Conditions {
         long nanos = Math.min(timeLeft.get().toNanos(), COLLISION_PAUSE_NANOS);
         isLocked = probing.tryLock(nanos, TimeUnit.NANOSECONDS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw unverified("the thread was interrupted");
     }
@@ -157,7 +157,7 @@ public final class S3Conditions {
         passed.add(probe);
       }
       return result == PutResult.WRITTEN;
-    } catch (StoreDeniedException e) {
+    } catch (StoreDeniedException _) {
       scratchDenied = admitsVersion();
       return false;
     } catch (OutcomeUnknownException e) {
@@ -229,7 +229,7 @@ public final class S3Conditions {
   private boolean stillHas(String key, Optional<String> etag, Supplier<Duration> timeLeft) {
     try {
       return bucket.get(key, 1, timeLeft).map(S3Bucket.Download::etag).equals(etag);
-    } catch (IncumbentException e) {
+    } catch (IncumbentException _) {
       // The caller reads the object after a conflict, and reports the failure.
       return false;
     }

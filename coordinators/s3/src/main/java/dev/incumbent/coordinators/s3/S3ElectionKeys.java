@@ -43,7 +43,7 @@ record S3ElectionKeys(String prefix) {
     try {
       String name = CoordinatorUri.decode(key.substring(prefix.length()).replace('!', '%'));
       return Optional.of(new ElectionName(name)).filter(it -> of(it).equals(key));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

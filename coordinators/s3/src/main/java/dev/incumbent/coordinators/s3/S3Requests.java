@@ -82,7 +82,7 @@ final class S3Requests {
   private static boolean isOver(Supplier<Duration> timeLeft) {
     try {
       return timeLeft.get().isZero();
-    } catch (IncumbentException e) {
+    } catch (IncumbentException _) {
       return true;
     }
   }

@@ -89,7 +89,7 @@ public final class MinioServer extends S3Server {
       }
       put("ready", new byte[1]);
       return true;
-    } catch (SdkException | UncheckedIOException e) {
+    } catch (SdkException | UncheckedIOException _) {
       return false;
     }
   }
@@ -105,7 +105,7 @@ public final class MinioServer extends S3Server {
     stop();
     try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
       files.sorted(Comparator.reverseOrder()).forEach(it -> it.toFile().delete());
-    } catch (IOException e) {
+    } catch (IOException _) {
       // They are below target/.
     }
   }

@@ -92,7 +92,7 @@ final class MinioStoreTest extends LeaseStoreKit {
     StringBuilder head = new StringBuilder("PUT " + put.getRawPath() + " HTTP/1.1\r\n");
     signed
         .request()
-        .forEachHeader((name, values) -> head.append(name + ": " + values.get(0) + "\r\n"));
+        .forEachHeader((name, values) -> head.append(name + ": " + values.getFirst() + "\r\n"));
     socket.getOutputStream().write((head + "Expect: 100-continue\r\n\r\n").getBytes(UTF_8));
     assertThat(socket.getInputStream().readNBytes(12)).asString(UTF_8).isEqualTo("HTTP/1.1 100");
   }

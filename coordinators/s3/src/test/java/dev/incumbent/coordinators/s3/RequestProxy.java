@@ -55,7 +55,7 @@ public final class RequestProxy implements AutoCloseable {
       };
 
   public static final PutFault FAIL =
-      server ->
+      _ ->
           "HTTP/1.1 500 Internal Server Error\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
               .getBytes(ISO_8859_1);
 
@@ -70,7 +70,7 @@ public final class RequestProxy implements AutoCloseable {
   private final AtomicReference<PutFault> nextRead = new AtomicReference<>(Upstream::send);
 
   public RequestProxy(int target) throws IOException {
-    this(target, (head, server) -> server.send());
+    this(target, (_, server) -> server.send());
   }
 
   public RequestProxy(int target, Quirk quirk) throws IOException {
@@ -121,7 +121,7 @@ public final class RequestProxy implements AutoCloseable {
         Socket client = listener.accept();
         start(() -> serve(client));
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Closed.
     }
   }
@@ -149,11 +149,11 @@ public final class RequestProxy implements AutoCloseable {
       if (closesSilently && head.contains(CLOSE)) {
         String silent = new String(response, ISO_8859_1).replace(CLOSE, "");
         client.getOutputStream().write(silent.getBytes(ISO_8859_1));
-        var unused = in.read();
+        var _ = in.read();
       } else {
         client.getOutputStream().write(response);
       }
-    } catch (Exception e) {
+    } catch (Exception _) {
       // The client sees a closed connection.
     }
   }

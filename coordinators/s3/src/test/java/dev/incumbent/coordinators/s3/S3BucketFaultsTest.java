@@ -49,7 +49,7 @@ final class S3BucketFaultsTest {
   }
 
   private static RequestProxy.PutFault status(int status) {
-    return upstream -> ("HTTP/1.1 " + status + " X\r\nContent-Length: 0\r\n\r\n").getBytes(UTF_8);
+    return _ -> ("HTTP/1.1 " + status + " X\r\nContent-Length: 0\r\n\r\n").getBytes(UTF_8);
   }
 
   @Test

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("s3")
 final class S3CompatibilityTest {
   private static final ElectionName ORDERS = new ElectionName("orders");
-  private static final Quirk NONE = (head, server) -> server.send();
+  private static final Quirk NONE = (_, server) -> server.send();
 
   private final AtomicReference<Quirk> quirk = new AtomicReference<>(NONE);
   private RequestProxy proxy;
@@ -41,7 +41,7 @@ final class S3CompatibilityTest {
     proxy = new RequestProxy(port, (head, server) -> quirk.get().respond(head, server));
     String url = SeaweedServer.url("candidate", proxy.port(), UUID.randomUUID().toString());
     store = S3Stores.open(url, Duration.ofSeconds(60));
-    var unused = store.clusterId();
+    var _ = store.clusterId();
   }
 
   @AfterEach
@@ -208,7 +208,7 @@ final class S3CompatibilityTest {
         "KMS.InvalidKeyUsageException"
       })
   void reportsAnUnusableKmsKeyAsADenial(String code) {
-    quirk.set(S3Quirks.answers(head -> true, 400, code));
+    quirk.set(S3Quirks.answers(_ -> true, 400, code));
     assertThatThrownBy(() -> store.read(ORDERS))
         .isInstanceOf(StoreDeniedException.class)
         .hasMessageContaining("KMS key");

@@ -40,7 +40,7 @@ public final class S3Quirks {
   /** Cloudflare R2, read strictly: a key is written once a second, and other PUTs get a 429. */
   public static Quirk limitsWrites() {
     Map<String, Long> writtenNanos = new HashMap<>();
-    Quirk throttle = answers(head -> true, 429, "TooManyRequests");
+    Quirk throttle = answers(_ -> true, 429, "TooManyRequests");
     return (head, server) -> {
       if (!head.startsWith("PUT")) {
         return server.send();

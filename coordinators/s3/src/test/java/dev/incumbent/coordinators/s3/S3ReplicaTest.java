@@ -24,7 +24,7 @@ final class S3ReplicaTest {
     String prefix = UUID.randomUUID().toString();
     AtomicReference<String> status = new AtomicReference<>("COMPLETED");
     RequestProxy.Quirk marks =
-        (head, server) ->
+        (_, server) ->
             new String(server.send(), ISO_8859_1)
                 .replaceFirst("\r\n", "\r\nx-amz-replication-status: " + status.get() + "\r\n")
                 .getBytes(ISO_8859_1);

@@ -25,16 +25,16 @@ final class S3RequestsTest {
   }
 
   private String send(int bodyBytes) {
-    return requests.send("PUT", bodyBytes, () -> Duration.ofMinutes(1), timeout -> "sent");
+    return requests.send("PUT", bodyBytes, () -> Duration.ofMinutes(1), _ -> "sent");
   }
 
   @Test
   void endsABlockedRequestAtItsTimeout() {
     assertThatThrownBy(
-            () -> requests.send("PUT", 1, () -> Duration.ofMillis(20), it -> reply.join()))
+            () -> requests.send("PUT", 1, () -> Duration.ofMillis(20), _ -> reply.join()))
         .isInstanceOf(OutcomeUnknownException.class);
     assertThatThrownBy(
-            () -> requests.send("GET", 0, () -> Duration.ofMillis(20), it -> reply.join()))
+            () -> requests.send("GET", 0, () -> Duration.ofMillis(20), _ -> reply.join()))
         .isInstanceOf(UnavailableException.class);
   }
 
@@ -59,7 +59,7 @@ final class S3RequestsTest {
                 "PUT",
                 LARGE,
                 () -> started.get() ? Duration.ZERO : Duration.ofMinutes(1),
-                timeout -> {
+                _ -> {
                   started.set(true);
                   return reply.join();
                 }))
@@ -69,7 +69,7 @@ final class S3RequestsTest {
   private boolean uploads() {
     try {
       return send(LARGE).equals("sent");
-    } catch (UnavailableException e) {
+    } catch (UnavailableException _) {
       return false;
     }
   }

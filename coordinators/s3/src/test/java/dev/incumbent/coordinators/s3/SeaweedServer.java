@@ -45,7 +45,7 @@ public final class SeaweedServer extends S3Server {
       free.add(StoreServer.freePort());
     }
     ports = List.copyOf(free);
-    port = ports.get(0);
+    port = ports.getFirst();
     Files.writeString(
         directory.resolve("keys.json"),
         "{\"identities\": [%s, %s, %s]}"
@@ -76,7 +76,7 @@ public final class SeaweedServer extends S3Server {
             "s3.configure -user=rotated -access_key=rotated -secret_key=%s -actions=Read,Write,List -apply\n"
                 .formatted(secret));
     new ProcessBuilder(
-            command.get(0),
+            command.getFirst(),
             "shell",
             "-master=127.0.0.1:%d.%d".formatted(ports.get(2), ports.get(3)),
             "-filer=127.0.0.1:%d.%d".formatted(ports.get(6), ports.get(7)))
@@ -150,7 +150,7 @@ public final class SeaweedServer extends S3Server {
         LockSupport.parkNanos(SETTLING.toNanos() / 20);
       } while (System.nanoTime() - startNanos < SETTLING.toNanos());
       return get("ready").length > 0;
-    } catch (SdkException | UncheckedIOException e) {
+    } catch (SdkException | UncheckedIOException _) {
       return false;
     }
   }
@@ -175,7 +175,7 @@ public final class SeaweedServer extends S3Server {
           .filter(it -> !it.endsWith("server.log"))
           .sorted(Comparator.reverseOrder())
           .forEach(it -> it.toFile().delete());
-    } catch (IOException e) {
+    } catch (IOException _) {
       // They are below target/.
     }
   }

@@ -62,9 +62,9 @@ final class ElectionAcls {
     }
     // After a lost connection, the next write starts again.
     if (!before.isEmpty() && !before.equals(root)) {
-      var _ = updateAll(requests).exceptionally(e -> last.compareAndSet(root, before));
+      var _ = updateAll(requests).exceptionally(_ -> last.compareAndSet(root, before));
     } else if (checked.add(election)) {
-      var _ = update(requests, election).exceptionally(e -> checked.remove(election));
+      var _ = update(requests, election).exceptionally(_ -> checked.remove(election));
     }
   }
 
@@ -80,8 +80,7 @@ final class ElectionAcls {
             node.filter(it -> own.contains(election, it)).isEmpty()
                 ? CompletableFuture.completedFuture(true)
                 : copyTo(requests, election)
-                    .thenCompose(
-                        done -> forEachChild(requests, election, it -> copyTo(requests, it))))
+                    .thenCompose(_ -> forEachChild(requests, election, it -> copyTo(requests, it))))
         .exceptionallyCompose(e ->
             e.getCause() instanceof NoAuthException
                 ? CompletableFuture.completedFuture(true)
@@ -92,7 +91,7 @@ final class ElectionAcls {
   private CompletableFuture<Boolean> copyTo(SessionRequests requests, String node) {
     return current(requests)
         .thenCompose(acl -> acl.update(requests.session(), node))
-        .thenApply(done -> true);
+        .thenApply(_ -> true);
   }
 
   private static CompletableFuture<Boolean> forEachChild(
@@ -102,7 +101,7 @@ final class ElectionAcls {
         .thenCompose(found -> {
           CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
           for (String child : found.map(SessionRequests.Children::names).orElse(List.of())) {
-            all = all.thenCompose(done -> step.apply(parent + "/" + child));
+            all = all.thenCompose(_ -> step.apply(parent + "/" + child));
           }
           return all;
         });

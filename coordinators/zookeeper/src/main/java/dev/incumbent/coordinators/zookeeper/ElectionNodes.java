@@ -53,7 +53,7 @@ final class ElectionNodes {
       }
       ElectionName election = new ElectionName(name.toString(StandardCharsets.UTF_8));
       return Optional.of(election).filter(it -> encode(it).equals(node));
-    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+    } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
       return Optional.empty();
     }
   }

@@ -82,7 +82,7 @@ final class ZooKeeperClient implements AutoCloseable {
     sessionMillis = (int) Math.min(LONGEST_SESSION_MILLIS, millis);
     patienceMillis = Math.max(LEAST_PATIENCE_MILLIS, sessionMillis);
     ZookeeperFactory sessions =
-        (servers, timeoutMillis, watcher, canBeReadOnly) -> open(servers, timeoutMillis, watcher);
+        (servers, timeoutMillis, watcher, _) -> open(servers, timeoutMillis, watcher);
     curator =
         new CuratorZookeeperClient(
             sessions,
@@ -90,7 +90,7 @@ final class ZooKeeperClient implements AutoCloseable {
             sessionMillis,
             sessionMillis,
             this::noticed,
-            (retries, elapsedMillis, sleeper) -> false,
+            (_, _, _) -> false,
             false);
     try {
       curator.start();

@@ -61,7 +61,7 @@ public final class ZooKeeperSessions implements AutoCloseable {
       throw new IllegalStateException("the fence is closed");
     }
     if (client.isEmpty()) {
-      client = Optional.of(new ZooKeeperClient(address, timeout, session -> {}));
+      client = Optional.of(new ZooKeeperClient(address, timeout, _ -> {}));
     }
     return client.get().session();
   }

@@ -97,9 +97,9 @@ final class EnsembleFailoverTest {
           if (store.compareAndSet(COUNTED, version, next)) {
             done.incrementAndGet();
           }
-        } catch (OutcomeUnknownException e) {
+        } catch (OutcomeUnknownException _) {
           unknown.incrementAndGet();
-        } catch (IncumbentException e) {
+        } catch (IncumbentException _) {
           // Surely nothing was written.
         }
       }
@@ -115,7 +115,7 @@ final class EnsembleFailoverTest {
 
   private static CompletableFuture<Leadership> lead(Coordinator coordinator, String candidate) {
     CompletableFuture<Leadership> led = new CompletableFuture<>();
-    Candidacy unused =
+    Candidacy _ =
         coordinator.campaign(
             CampaignConfig.of(ORDERS, new CandidateName(candidate)).build(),
             leadership -> {

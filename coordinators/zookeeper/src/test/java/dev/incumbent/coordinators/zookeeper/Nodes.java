@@ -71,7 +71,7 @@ final class Nodes implements AutoCloseable {
   private boolean isDeleted(String path) throws Exception {
     try {
       return ZKUtil.deleteRecursive(session, path, 100);
-    } catch (KeeperException.NoNodeException e) {
+    } catch (KeeperException.NoNodeException _) {
       // What was below it was replaced between two looks.
       return session.exists(path, false) == null;
     }
@@ -109,7 +109,7 @@ final class Nodes implements AutoCloseable {
   public void close() {
     try {
       session.close();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -27,7 +27,7 @@ final class OlderZooKeeperTest {
     try (ZooKeeperLeaseStore store = ZooKeeperServer.open(url, Duration.ofSeconds(20))) {
       ZooKeeperProcess old = ZooKeeperProcess.server("3.5.10", directory, port, "");
       try (old) {
-        store.onChange(changed -> {});
+        store.onChange(_ -> {});
         Await.until(() ->
             catchThrowable(() -> store.read(ORDERS)) instanceof StoreDeniedException denied
                 && denied.getMessage().contains("older than ZooKeeper 3.6"));

@@ -17,13 +17,13 @@ public final class OneWrite {
     ElectionName orders = new ElectionName("orders");
     ZooKeeperAddress address = ZooKeeperAddress.of(URI.create(args[0]), Map.of());
     try (ZooKeeperLeaseStore store = new ZooKeeperLeaseStore(address, Duration.ofSeconds(60))) {
-      store.onChange(changed -> {});
+      store.onChange(_ -> {});
       long version = store.read(orders).map(StoredRecord::version).orElse(0L);
       StoredRecord next = new StoredRecord(version + 1, 1, "anna", Bytes.EMPTY);
       if (store.compareAndSet(orders, version, next)) {
         System.out.println("wrote " + store.read(orders).orElseThrow().version());
       }
-    } catch (StoreDeniedException e) {
+    } catch (StoreDeniedException _) {
       System.out.println("denied");
     }
   }

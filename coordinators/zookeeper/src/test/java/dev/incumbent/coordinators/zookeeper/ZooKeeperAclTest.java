@@ -187,7 +187,7 @@ final class ZooKeeperAclTest {
             config,
             "zk")) {
       CompletableFuture<Leadership> led = new CompletableFuture<>();
-      var unused =
+      var _ =
           coordinator.campaign(
               CampaignConfig.of(ORDERS, new CandidateName("a")).build(),
               leadership -> {

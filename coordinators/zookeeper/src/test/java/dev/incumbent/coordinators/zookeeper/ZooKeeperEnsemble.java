@@ -88,7 +88,7 @@ final class ZooKeeperEnsemble implements StoreServer, AutoCloseable {
     try {
       int port = server.getInstanceSpec().getPort();
       return FourLetterWordMain.send4LetterWord("127.0.0.1", port, "srvr").contains("leader");
-    } catch (IOException | X509Exception.SSLContextException e) {
+    } catch (IOException | X509Exception.SSLContextException _) {
       return false;
     }
   }

@@ -31,6 +31,6 @@ final class ZooKeeperFaultsTest extends StoreFaultsKit {
   protected StoreUnderFaults store() {
     return StoreUnderFaults.of(server, Duration.ofSeconds(3))
         .deletedBy(election -> server.delete("/incumbent", election))
-        .restoredBy(election -> server.backUp());
+        .restoredBy(_ -> server.backUp());
   }
 }

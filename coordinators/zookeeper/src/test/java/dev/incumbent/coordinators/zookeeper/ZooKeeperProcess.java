@@ -64,7 +64,7 @@ final class ZooKeeperProcess implements AutoCloseable {
   private static boolean serves(int port) throws Exception {
     try {
       return FourLetterWordMain.send4LetterWord("127.0.0.1", port, "srvr").contains("Mode:");
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

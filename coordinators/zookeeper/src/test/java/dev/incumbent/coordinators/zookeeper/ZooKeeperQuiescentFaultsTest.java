@@ -32,6 +32,6 @@ final class ZooKeeperQuiescentFaultsTest extends StoreFaultsKit {
     return StoreUnderFaults.of(server, Duration.ofSeconds(3))
         .sharesRenewals()
         .deletedBy(election -> server.delete("/incumbent", election))
-        .restoredBy(election -> server.backUp());
+        .restoredBy(_ -> server.backUp());
   }
 }

@@ -22,7 +22,7 @@ final class ZooKeeperSharedRenewalsTest extends SharedRenewalsContract {
   protected void delete(ElectionName election) throws Exception {
     String path = "/incumbent/" + ElectionNodes.encode(election);
     try (Nodes nodes = new Nodes(zooKeeper.port())) {
-      nodes.delete(deletesOnlyTheRecord ? path + "/" + nodes.children(path).get(0) : path);
+      nodes.delete(deletesOnlyTheRecord ? path + "/" + nodes.children(path).getFirst() : path);
     }
   }
 

@@ -46,7 +46,7 @@ public final class PageCollector implements StoreCallTable.Scanning {
     names.addAll(range.names());
     range
         .rangeEnd()
-        .filter(it -> names.size() < limit)
+        .filter(_ -> names.size() < limit)
         .ifPresentOrElse(this::collect, () -> sink.listed(names));
   }
 

@@ -142,7 +142,7 @@ public final class ServerChanges {
 
   /** The record that an idle client reads instead of every second ping, which shows no server. */
   Optional<ElectionName> takeProbe() {
-    Optional<ElectionName> probe = lastRead.filter(it -> server.isPresent() && !readSincePing);
+    Optional<ElectionName> probe = lastRead.filter(_ -> server.isPresent() && !readSincePing);
     readSincePing = probe.isPresent();
     return probe;
   }

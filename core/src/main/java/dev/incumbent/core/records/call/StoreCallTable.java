@@ -267,7 +267,7 @@ public final class StoreCallTable {
 
   /** Reads a record that need not exist, only to notice a change of server. */
   public void probe() {
-    read(new ElectionName("incumbent-probe"), false, "ping", sighting -> {}, failure -> {});
+    read(new ElectionName("incumbent-probe"), false, "ping", _ -> {}, _ -> {});
   }
 
   /** Makes a cheap call to check that the store responds. */
@@ -281,8 +281,7 @@ public final class StoreCallTable {
     servers
         .takeProbe()
         .ifPresentOrElse(
-            it -> read(it, false, "ping", sighting -> sink.listed(List.of()), sink),
-            () -> ping(sink));
+            it -> read(it, false, "ping", _ -> sink.listed(List.of()), sink), () -> ping(sink));
   }
 
   public void identified(StoreEvent.Identified event) {

@@ -145,7 +145,7 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
    * The hint for an idle record; empty unless the chain is running, and was notified if it must be.
    */
   public Optional<QuiescentHint> hint() {
-    return last.filter(it -> isRunning() && (wasHeard || step.pollsQuiescentRecords))
+    return last.filter(_ -> isRunning() && (wasHeard || step.pollsQuiescentRecords))
         .map(it -> new QuiescentHint(slot.number(), it.epoch(), ttlMillis));
   }
 

@@ -50,7 +50,7 @@ public final class HeartbeatSlot {
             state.flatMap(Heartbeat::of),
             state.filter(RecordState::wasElection).isPresent(),
             false);
-      } catch (CodecException e) {
+      } catch (CodecException _) {
         return new Content(Optional.empty(), hasToken, true);
       }
     }

@@ -43,7 +43,7 @@ public final class Heartbeats {
 
   /** The record's hint, unless this client's session holds the election. */
   public Optional<QuiescentHint> hintOfAnother(RecordState state) {
-    return state.quiescentHint().filter(it -> !isOwn(state));
+    return state.quiescentHint().filter(_ -> !isOwn(state));
   }
 
   private boolean isOwn(RecordState state) {

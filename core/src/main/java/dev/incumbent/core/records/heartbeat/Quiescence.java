@@ -122,7 +122,7 @@ public final class Quiescence {
   public Optional<QuiescentHint> nextHint(KnownRecord known, boolean hasRequest) {
     return known.state().withdrawn().isPresent()
         ? ownHint(known.state())
-        : chain.hint().filter(it -> isIdle(known) && !hasRequest);
+        : chain.hint().filter(_ -> isIdle(known) && !hasRequest);
   }
 
   private Optional<QuiescentHint> ownHint(RecordState state) {

@@ -74,7 +74,7 @@ public final class AdvertisedLock {
     }
     try {
       return Optional.of(Long.parseUnsignedLong(hint.get(), 16));
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       return Optional.empty();
     }
   }
@@ -158,6 +158,6 @@ public final class AdvertisedLock {
                 + reason
                 + ". If this process crashes, it is replaced when its lease ends."));
     unloggedReason = Optional.empty();
-    return key.stream().filter(it -> isAdvertised()).mapToObj(Long::toHexString).findFirst();
+    return key.stream().filter(_ -> isAdvertised()).mapToObj(Long::toHexString).findFirst();
   }
 }

@@ -115,7 +115,7 @@ final class HeartbeatGate {
     do {
       wanted =
           hasLostChain() ? lost.keySet().stream().findFirst() : heartbeats.hintOfAnother(state);
-      watch(wanted.filter(it -> isFollowed || wasRefused));
+      watch(wanted.filter(_ -> isFollowed || wasRefused));
       provenFromNanos = wanted.map(lost::get).stream().mapToLong(it -> it).findFirst();
     } while (endsLostChain());
     hasChain = wanted.isPresent();
@@ -178,7 +178,7 @@ final class HeartbeatGate {
     if (wasRefused) {
       watch.ifPresentOrElse(it -> it.end(provenFromNanos), follower::touched);
     }
-    return due.filter(it -> !wasRefused);
+    return due.filter(_ -> !wasRefused);
   }
 
   /**

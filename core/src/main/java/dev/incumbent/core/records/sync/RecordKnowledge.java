@@ -263,7 +263,7 @@ final class RecordKnowledge {
   void answeredBy(
       Optional<String> server, ServerChanges servers, long failedCalls, long patienceNanos) {
     Optional<QueriedRecord.Reply> query =
-        queried.map(QueriedRecord::first).filter(it -> answeredEvent == Long.MAX_VALUE);
+        queried.map(QueriedRecord::first).filter(_ -> answeredEvent == Long.MAX_VALUE);
     if (continuity.isAnother(server)
         || query.filter(it -> !it.server().equals(server)).isPresent()) {
       servers.confirm();

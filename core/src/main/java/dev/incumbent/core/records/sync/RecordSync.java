@@ -274,7 +274,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       return calls.carried().admits(name, carried, knowledge.server(), ttlNanos())
           && hasNothingDue()
           && knowledge.isNext(KnownRecord.decode(name, carried.stored()));
-    } catch (CodecException e) {
+    } catch (CodecException _) {
       return false; // The read reports it.
     }
   }
@@ -564,7 +564,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
         KnownRecord known = knowledge.known().orElseThrow();
         part.ifPresent(it -> it.requests().lostRace(known, knowledge.deadlines(), binds()));
       }
-      var request = part.filter(it -> changed).flatMap(it -> it.requests().overtaken(state));
+      var request = part.filter(_ -> changed).flatMap(it -> it.requests().overtaken(state));
       if (request.isPresent()) {
         step.act(new StoreAction.RequestYield(calls.nextCall(), request.get().text()));
         bypass = WindowBypass.RACE;

@@ -88,7 +88,8 @@ final class UnconfirmedWrites {
   void checkInvariants() {
     for (PendingWrite write : attempts) {
       check(
-          write.baseVersion() == attempts.get(0).baseVersion(), "at most one attempt can succeed");
+          write.baseVersion() == attempts.getFirst().baseVersion(),
+          "at most one attempt can succeed");
     }
   }
 }

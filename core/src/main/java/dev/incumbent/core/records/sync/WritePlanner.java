@@ -94,10 +94,10 @@ final class WritePlanner {
       RecordState.Fitted fitted = space.fit(write);
       boolean large = fitted.mayNeedMoreThan(step.capabilities().largestBodyBytes());
       Optional<Failure> tooLong =
-          first.filter(it -> large && it.enlarges()).flatMap(it -> space.excess(write.after(), 0));
-      Optional<Failure> failed = tooLong.or(() -> first.flatMap(it -> failure(write)));
+          first.filter(it -> large && it.enlarges()).flatMap(_ -> space.excess(write.after(), 0));
+      Optional<Failure> failed = tooLong.or(() -> first.flatMap(_ -> failure(write)));
       Optional<PendingWrite> rollCall =
-          first.filter(it -> failed.isPresent()).flatMap(it -> rollCall(entry, it));
+          first.filter(_ -> failed.isPresent()).flatMap(it -> rollCall(entry, it));
       if (rollCall.isPresent()) {
         return rollCall;
       }
@@ -114,7 +114,7 @@ final class WritePlanner {
         return Optional.empty();
       }
       Optional<OperationResult> rejection = failed.map(OperationResult.Failed::new);
-      requests.settle(first.get(), rejection.orElse(write.results().get(0)));
+      requests.settle(first.get(), rejection.orElse(write.results().getFirst()));
     }
   }
 

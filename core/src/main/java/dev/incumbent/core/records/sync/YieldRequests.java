@@ -45,7 +45,7 @@ public final class YieldRequests {
         SessionId id = new SessionId(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
         ElectionName election = new ElectionName(parts[3]);
         return Optional.of(new YieldRequest(id, Long.parseLong(parts[2]), election));
-      } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
         return Optional.empty();
       }
     }

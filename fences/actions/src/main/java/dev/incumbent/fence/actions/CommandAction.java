@@ -47,7 +47,7 @@ public final class CommandAction implements FencingAction {
 
   @Override
   public String name() {
-    return "command " + command.get(0);
+    return "command " + command.getFirst();
   }
 
   @Override
@@ -59,7 +59,7 @@ public final class CommandAction implements FencingAction {
     Process process = builder.start();
     process.getOutputStream().close();
     try {
-      LastLine output = LastLine.of(process.getInputStream(), command.get(0));
+      LastLine output = LastLine.of(process.getInputStream(), command.getFirst());
       long left = target.remaining().get().toNanos();
       if (!process.waitFor(left, TimeUnit.NANOSECONDS)) {
         throw new IOException("it did not exit within " + left / 1_000_000 + " ms");

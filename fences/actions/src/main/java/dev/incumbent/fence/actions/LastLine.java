@@ -44,7 +44,7 @@ final class LastLine {
         }
       }
       keep(line);
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | UncheckedIOException _) {
       // The process was ended: what it printed before is known.
     }
   }

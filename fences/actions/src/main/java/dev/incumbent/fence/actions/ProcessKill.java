@@ -146,7 +146,7 @@ public final class ProcessKill implements FencingAction {
       String stat = Files.readString(proc.resolve("stat"));
       char state = stat.charAt(stat.lastIndexOf(')') + 2);
       return state == 'Z' && threads.count() == 1;
-    } catch (IOException | StringIndexOutOfBoundsException e) {
+    } catch (IOException | StringIndexOutOfBoundsException _) {
       return false;
     }
   }

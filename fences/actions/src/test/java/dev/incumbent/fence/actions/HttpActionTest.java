@@ -146,7 +146,7 @@ final class HttpActionTest {
     if (hangs) {
       try {
         let.await();
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

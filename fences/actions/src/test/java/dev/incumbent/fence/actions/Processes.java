@@ -21,7 +21,7 @@ final class Processes {
     try {
       String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
       return stat.charAt(stat.lastIndexOf(')') + 2) != 'Z';
-    } catch (IOException gone) {
+    } catch (IOException _) {
       return false;
     }
   }

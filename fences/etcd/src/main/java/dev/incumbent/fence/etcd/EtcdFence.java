@@ -132,9 +132,9 @@ public final class EtcdFence extends CompareAndSetFence {
     if (response.isSucceeded()) {
       return response;
     }
-    TxnResponse checked = response.getTxnResponses().get(0);
+    TxnResponse checked = response.getTxnResponses().getFirst();
     if (checked.isSucceeded()) {
-      return checked.getTxnResponses().get(0);
+      return checked.getTxnResponses().getFirst();
     }
     throw rejection(state(checked), writer);
   }
@@ -161,7 +161,7 @@ public final class EtcdFence extends CompareAndSetFence {
   }
 
   private Optional<FenceState> state(TxnResponse response) {
-    return response.getGetResponses().get(0).getKvs().stream()
+    return response.getGetResponses().getFirst().getKvs().stream()
         .findFirst()
         .map(found -> decode(found.getValue().toString(UTF_8), Optional.empty()));
   }

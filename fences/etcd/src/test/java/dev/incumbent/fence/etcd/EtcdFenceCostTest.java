@@ -34,7 +34,7 @@ final class EtcdFenceCostTest {
       System.out.printf(
           "microseconds: fenced %d, unfenced %d%n",
           WriteCost.medianMicros(WRITES, writes).toArray());
-      assertThat(scope.client.getKVClient().get(key).get().getKvs().get(0).getVersion())
+      assertThat(scope.client.getKVClient().get(key).get().getKvs().getFirst().getVersion())
           .isEqualTo(2 * WRITES);
     } finally {
       server.stop();

@@ -77,7 +77,7 @@ final class EtcdFenceTest extends CompareAndSetFenceChecks {
     assertThat(first.isSucceeded()).isTrue();
     assertThat(first.getPutResponses()).hasSize(1);
     assertThat(second.isSucceeded()).isFalse();
-    KeyValue stored = second.getGetResponses().get(0).getKvs().get(0);
+    KeyValue stored = second.getGetResponses().getFirst().getKvs().getFirst();
     assertThat(stored.getModRevision()).isEqualTo(first.getHeader().getRevision());
   }
 
@@ -100,7 +100,7 @@ final class EtcdFenceTest extends CompareAndSetFenceChecks {
   @Test
   void reportsAnInvalidTransactionAsRejected() throws Exception {
     fence.claim(TestClaims.of(1));
-    Op put = scope.effect("twice").get(0);
+    Op put = scope.effect("twice").getFirst();
     Op leased =
         Op.put(
             EtcdScope.bytes(scope.data + "leased"),

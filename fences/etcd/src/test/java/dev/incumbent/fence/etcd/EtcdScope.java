@@ -86,7 +86,7 @@ final class EtcdScope extends ProxiedFenceScope {
 
   @Override
   protected void write(Leadership leadership, String effect) {
-    fence.write(leadership, effect(effect).get(0));
+    fence.write(leadership, effect(effect).getFirst());
   }
 
   @Override

@@ -178,7 +178,7 @@ public final class FileFence implements ContentFence {
 
   LogAppender appender(GrantId grant, Path log) {
     return appenders.computeIfAbsent(
-        new AppenderKey(grant, log), key -> new LogAppender(directory, log));
+        new AppenderKey(grant, log), _ -> new LogAppender(directory, log));
   }
 
   /** Closes the log segments of that grant. The next claim seals them. */
@@ -190,7 +190,7 @@ public final class FileFence implements ContentFence {
   /** Closes all log segments that are open. */
   @Override
   public void close() {
-    closeAppenders(grant -> true);
+    closeAppenders(_ -> true);
   }
 
   private void closeAppenders(Predicate<GrantId> which) {

@@ -52,7 +52,7 @@ final class LocalFiles {
       Optional<String> mounted = mountedType(existing);
       requireLocal(
           directory, mounted.isPresent() ? mounted.get() : Files.getFileStore(existing).type());
-    } catch (IOException e) {
+    } catch (IOException _) {
       // A chroot or sandbox can hide the mount table, which leaves the type unknown.
     }
   }
@@ -128,7 +128,7 @@ final class LocalFiles {
     List<Path> entries = new ArrayList<>();
     try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory)) {
       stream.forEach(entries::add);
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       return List.of();
     } catch (DirectoryIteratorException e) {
       throw new IOException(e.getMessage(), e);

@@ -95,7 +95,7 @@ final class LogSegments {
       LocalFiles.sync(open);
       beforeStep.run();
       LocalFiles.rename(open, open.resolveSibling(token + "-" + length + ".sealed"));
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       // Another claim has sealed it.
     }
   }
@@ -147,7 +147,7 @@ final class LogSegments {
       var in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
       readRecords(file, in, length, reader);
       return true;
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       return false;
     }
   }

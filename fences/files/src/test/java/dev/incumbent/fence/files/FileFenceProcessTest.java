@@ -71,7 +71,7 @@ class FileFenceProcessTest {
   @Test
   void claimsAfterALeaderWhoseStagingDirectoryItCannotRead() throws Exception {
     fence.claim(FileScope.claim(1));
-    Path stage = LocalFiles.list(new FenceDirectory(root).staging()).get(0);
+    Path stage = LocalFiles.list(new FenceDirectory(root).staging()).getFirst();
     Files.setPosixFilePermissions(stage, Set.of());
     if (FileScope.isRoot(root)) {
       start("setpriv", "--bounding-set=-dac_override,-dac_read_search");
@@ -91,7 +91,7 @@ class FileFenceProcessTest {
         .containsSubsequence(lines().stream().filter(it -> !it.startsWith("ended")).toList());
     List<Path> stages = LocalFiles.list(new FenceDirectory(root).staging());
     assertThat(stages).hasSize(1);
-    assertThat(stages.get(0)).isEmptyDirectory();
+    assertThat(stages.getFirst()).isEmptyDirectory();
   }
 
   private void start(String... wrapper) throws IOException {

@@ -70,7 +70,7 @@ class FileFenceTest {
   }
 
   private Path segment() throws IOException {
-    return LocalFiles.list(layout.logs().resolve(LOG)).get(0);
+    return LocalFiles.list(layout.logs().resolve(LOG)).getFirst();
   }
 
   @Test
@@ -132,7 +132,7 @@ class FileFenceTest {
     assertThatThrownBy(() -> five.replace(name, bytes("x"))).isInstanceOf(type);
     assertThatThrownBy(() -> five.append(name, bytes("x"))).isInstanceOf(type);
     assertThatThrownBy(() -> five.read(name)).isInstanceOf(type);
-    assertThatThrownBy(() -> fence.readLog(name, record -> {})).isInstanceOf(type);
+    assertThatThrownBy(() -> fence.readLog(name, _ -> {})).isInstanceOf(type);
   }
 
   @Test
@@ -155,7 +155,7 @@ class FileFenceTest {
         };
     assertThatThrownBy(() -> five.replace("report", failing)).hasMessage("no more rows");
     assertThat(root.resolve("report")).hasContent("old");
-    assertThat(LocalFiles.list(layout.staging()).get(0)).isEmptyDirectory();
+    assertThat(LocalFiles.list(layout.staging()).getFirst()).isEmptyDirectory();
   }
 
   @Test
@@ -182,7 +182,7 @@ class FileFenceTest {
 
   @Test
   void s3_rejectsAReplacementAndAReadThatAClaimOvertook() {
-    assertThatThrownBy(() -> five.replace("report", out -> lead(6)))
+    assertThatThrownBy(() -> five.replace("report", _ -> lead(6)))
         .isInstanceOf(StaleTokenException.class);
     assertThatThrownBy(() -> five.read("report")).isInstanceOf(StaleTokenException.class);
     assertThat(root.resolve("report")).doesNotExist();
@@ -299,7 +299,7 @@ class FileFenceTest {
   @Test
   void s1_recreatesALostFenceAboveItsLogs() throws IOException {
     five.append(LOG, bytes("five"));
-    Files.delete(LocalFiles.list(layout.heads()).get(0));
+    Files.delete(LocalFiles.list(layout.heads()).getFirst());
     assertThat(fence.create(SPACE)).isTrue();
     assertThatThrownBy(() -> lead(5)).isInstanceOf(StaleTokenException.class);
     assertThat(segment().toString()).endsWith(".sealed");
@@ -313,7 +313,7 @@ class FileFenceTest {
 
   @Test
   void stopsALeaderWhoseStagingDirectoryWasDeleted() throws IOException {
-    Files.delete(LocalFiles.list(layout.staging()).get(0));
+    Files.delete(LocalFiles.list(layout.staging()).getFirst());
     assertThatThrownBy(() -> five.replace("x", bytes("x")))
         .isInstanceOf(LeadershipLostException.class);
   }

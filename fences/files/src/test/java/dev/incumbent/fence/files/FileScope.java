@@ -63,7 +63,7 @@ final class FileScope {
             write(fence.as(WriterIdentity.of(leader)), effect, callback))
         .misconfiguredBy(() -> FileFence.of(directory.root().resolve("missing")))
         .splitWrites(this::checkThenWrite)
-        .lostBy(() -> Files.delete(LocalFiles.list(directory.heads()).get(0)))
+        .lostBy(() -> Files.delete(LocalFiles.list(directory.heads()).getFirst()))
         .clearedBy(this::clear)
         .closedBy(fence::close);
   }

@@ -32,7 +32,7 @@ final class WriterProcess {
           directory.append(FileScope.LOG, value.getBytes(UTF_8));
           System.out.println(value);
         }
-      } catch (IncumbentException e) {
+      } catch (IncumbentException _) {
         System.out.println("ended " + token);
       }
     }

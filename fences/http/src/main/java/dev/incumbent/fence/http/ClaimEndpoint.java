@@ -55,12 +55,12 @@ public final class ClaimEndpoint {
     try {
       claim(FencingHeader.parse(header));
       return FencingResponse.CLAIMED;
-    } catch (LeadershipLostException e) {
+    } catch (LeadershipLostException _) {
       // The time limit was the service's own, not the caller's lease.
       return failed(FailureCode.UNAVAILABLE, "the service's fence was busy, and was not claimed");
     } catch (IncumbentException e) {
       return FencingResponse.of(e);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return failed(FailureCode.OUTCOME_UNKNOWN, "the service was interrupted during the claim");
     }

@@ -67,7 +67,7 @@ public final class FencingHeader {
           new FencingToken(Long.parseLong(fields.group(1))),
           GrantId.parse(fields.group(2)),
           () -> ASSUMED_LEASE);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw new InvalidFencingHeaderException("has a token out of range, or an invalid id or name");
     }
   }

@@ -164,7 +164,7 @@ final class FileService implements AutoCloseable {
   FenceUnderTest underTest() {
     return withLeaderChecks()
         .splitWrites((claim, effect) -> write("/split", claim, effect))
-        .refusesWithoutToken((claim, effect) -> {
+        .refusesWithoutToken((_, effect) -> {
           HttpResponse<String> response =
               CLIENT.send(post("/fenced", effect, new byte[1]), BodyHandlers.ofString());
           assertThat(response.statusCode()).isEqualTo(400);
@@ -199,10 +199,10 @@ final class FileService implements AutoCloseable {
   private FenceUnderTest withLeaderChecks() {
     return FenceUnderTest.of(
             SPACE, () -> fence, (claim, effect) -> write("/fenced", claim, effect), this::effects)
-        .endsStaleLeaderships((leader, effect, callback) ->
+        .endsStaleLeaderships((leader, effect, _) ->
             fence.send(leader, post("/fenced", effect, new byte[1]), BodyHandlers.discarding()))
         .endsLeadershipsOnlyByItsOwnCheck()
-        .writesLastCheckpoints((leader, effect, callback) ->
+        .writesLastCheckpoints((leader, effect, _) ->
             fence.send(
                 WriterIdentity.of(leader),
                 post("/fenced", effect, new byte[1]),
@@ -217,7 +217,7 @@ final class FileService implements AutoCloseable {
           write("/fenced", claim, effect);
         })
         .misconfiguredBy(() -> {
-          route("/private", exchange -> new FencingResponse(401, Map.of(), ""));
+          route("/private", _ -> new FencingResponse(401, Map.of(), ""));
           return HttpFence.of(CLIENT, uri("/private"));
         });
   }

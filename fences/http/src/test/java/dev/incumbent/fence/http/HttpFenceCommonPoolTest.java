@@ -22,7 +22,7 @@ final class HttpFenceCommonPoolTest {
   static final class Claims implements BlockedCommonPool.Scenario {
     @Override
     public void run(List<String> arguments) throws Exception {
-      HttpFence fence = HttpFence.of(HttpClient.newHttpClient(), URI.create(arguments.get(0)));
+      HttpFence fence = HttpFence.of(HttpClient.newHttpClient(), URI.create(arguments.getFirst()));
       fence.claim(TestClaims.of(1));
       fence.claim(TestClaims.of(2));
     }

@@ -40,7 +40,7 @@ final class HttpFenceCredentialsTest {
   void passesOnOtherFailuresOfTheCredentials() {
     var failure = new IllegalArgumentException("the vault has no such path");
     HttpFence failing =
-        fence.authenticatedBy(it -> {
+        fence.authenticatedBy(_ -> {
           throw failure;
         });
 

@@ -23,8 +23,8 @@ final class HttpFenceDrainTest extends DrainedWriteContract {
   @BeforeEach
   void startService(@TempDir Path root) throws IOException {
     service = new FileService(root);
-    service.route("/silent", exchange -> late.join());
-    service.route("/checkpoint", exchange -> new FencingResponse(204, Map.of(), ""));
+    service.route("/silent", _ -> late.join());
+    service.route("/checkpoint", _ -> new FencingResponse(204, Map.of(), ""));
   }
 
   @AfterEach
@@ -41,7 +41,7 @@ final class HttpFenceDrainTest extends DrainedWriteContract {
 
   @Override
   protected void writeUnanswered(WriterIdentity writer) throws Exception {
-    var unused = send(writer, "/silent");
+    var _ = send(writer, "/silent");
   }
 
   @Override

@@ -125,8 +125,7 @@ final class HttpFenceOutcomeTest {
     try (caller;
         Socket callee = new Socket(LOOPBACK, service.getAddress().getPort())) {
       caller.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(UTF_8));
-      var unused =
-          threads.submit(() -> callee.getInputStream().transferTo(caller.getOutputStream()));
+      var _ = threads.submit(() -> callee.getInputStream().transferTo(caller.getOutputStream()));
       caller.getInputStream().transferTo(callee.getOutputStream());
     }
     return null;
@@ -147,7 +146,7 @@ final class HttpFenceOutcomeTest {
       String method = List.of("POST", "PUT", "DELETE").get(i % 3);
       String path = "/" + method + i;
       Duration timeout = Duration.ofMillis(10_000 + 100 * i);
-      var unused = threads.submit(this::tunnel);
+      var _ = threads.submit(this::tunnel);
       failures.put(
           path, threads.submit(() -> catchThrowable(() -> send(busy, method, path, timeout))));
     }

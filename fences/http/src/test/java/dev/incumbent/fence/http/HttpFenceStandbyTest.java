@@ -32,13 +32,13 @@ final class HttpFenceStandbyTest {
   @BeforeEach
   void start(@TempDir Path root) throws Exception {
     service = new FileService(root);
-    service.route("/private", exchange -> new FencingResponse(401, Map.of(), ""));
+    service.route("/private", _ -> new FencingResponse(401, Map.of(), ""));
     network = new TcpProxy(service.uri("/").getPort());
     network.cut();
     String uri = "mem:" + UUID.randomUUID();
     leader = Leading.connect(uri, Duration.ofMinutes(1));
     standby = Leading.connect(uri, Duration.ofMinutes(1));
-    var unused = Await.answer(Leading.lead(leader, "leader"));
+    var _ = Await.answer(Leading.lead(leader, "leader"));
     Await.until("the standby has connected", () -> standby.health().canLead());
   }
 
@@ -73,7 +73,7 @@ final class HttpFenceStandbyTest {
 
   @Test
   void reportsAnUnreachableServiceAsAProblemUntilItResponds() {
-    var unused = campaign(unreachable());
+    var _ = campaign(unreachable());
     awaitOutageWhileHealthy();
 
     network.mend();
@@ -95,7 +95,7 @@ final class HttpFenceStandbyTest {
 
   @Test
   void cannotLeadWithAWrongSecretEvenIfAnotherServiceIsUnreachable() {
-    var unused = campaign(unreachable(), HttpFence.of(FileService.CLIENT, service.uri("/private")));
+    var _ = campaign(unreachable(), HttpFence.of(FileService.CLIENT, service.uri("/private")));
 
     Await.until(() -> standby.health().why().contains("status 401"));
 

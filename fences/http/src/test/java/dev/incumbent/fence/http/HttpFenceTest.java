@@ -61,7 +61,7 @@ final class HttpFenceTest {
   }
 
   private HttpFence answering(int status) {
-    service.route("/" + status, exchange -> new FencingResponse(status, Map.of(), ""));
+    service.route("/" + status, _ -> new FencingResponse(status, Map.of(), ""));
     return HttpFence.of(FileService.CLIENT, service.uri("/" + status));
   }
 
@@ -169,7 +169,7 @@ final class HttpFenceTest {
 
   private static void stallAfterHeaders(ServerSocket server, CompletableFuture<Boolean> closed) {
     try (Socket client = server.accept()) {
-      var unused = client.getInputStream().read();
+      var _ = client.getInputStream().read();
       client
           .getOutputStream()
           .write("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf".getBytes(UTF_8));
@@ -185,7 +185,7 @@ final class HttpFenceTest {
     service.fence.claim(TestClaims.of(1));
     HttpRequest plain = service.post("/fenced", "x", new byte[0]);
     HttpRequest patient =
-        HttpRequest.newBuilder(plain, (name, value) -> true).timeout(Duration.ofHours(1)).build();
+        HttpRequest.newBuilder(plain, (_, _) -> true).timeout(Duration.ofHours(1)).build();
 
     assertThat(service.fence.send(writer(1), plain, BodyHandlers.discarding()).request().timeout())
         .contains(Duration.ofSeconds(30));
@@ -204,15 +204,14 @@ final class HttpFenceTest {
   @MethodSource("failuresOfAnotherToken")
   void theRejectionOfTheServicesOwnTokenEndsNoLeadership(Failure failure) throws Exception {
     String result = FencingResult.format(failure);
-    service.route(
-        "/locked", exchange -> new FencingResponse(409, Map.of(FencingResult.NAME, result), ""));
+    service.route("/locked", _ -> new FencingResponse(409, Map.of(FencingResult.NAME, result), ""));
     HttpRequest request = service.post("/locked", "x", new byte[0]);
     List<String> calls = new CopyOnWriteArrayList<>();
     Object leadership =
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {Leadership.class},
-            (proxy, method, arguments) -> {
+            (_, method, _) -> {
               calls.add(method.getName());
               return Duration.ofMinutes(1);
             });

@@ -122,7 +122,7 @@ public final class ElectionRows {
       throws SQLException {
     String election = leadership.space().election().value();
     Stream<String> scopes = dialect(connection).locksExclude() ? further(election) : Stream.empty();
-    String scope = scopes.filter(it -> !locked.contains(it)).reduce(election, (one, next) -> next);
+    String scope = scopes.filter(it -> !locked.contains(it)).reduce(election, (_, next) -> next);
     return table.transactions(scope, FencedWriter.of(leadership));
   }
 

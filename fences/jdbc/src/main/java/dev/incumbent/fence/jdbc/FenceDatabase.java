@@ -158,7 +158,7 @@ public final class FenceDatabase {
     try {
       threads.execute(task);
       return true;
-    } catch (OutOfMemoryError | RejectedExecutionException e) {
+    } catch (OutOfMemoryError | RejectedExecutionException _) {
       return false;
     }
   }

@@ -126,7 +126,7 @@ abstract class BoundDataSourceContract {
       TransactionTemplate transactions = new TransactionTemplate(new JdbcTransactionManager(pool));
       Runnable replaced =
           () ->
-              transactions.executeWithoutResult(status -> {
+              transactions.executeWithoutResult(_ -> {
                 write(pool, "stale lock");
                 lock.claim(21);
               });
@@ -187,11 +187,11 @@ abstract class BoundDataSourceContract {
   final void s3_fencesTheTransactionsOfAManagerAboveAPool() throws Exception {
     try (HikariDataSource pool = poolAbove(bound)) {
       TransactionTemplate transactions = new TransactionTemplate(new JdbcTransactionManager(pool));
-      transactions.executeWithoutResult(status -> write(pool, "committed"));
+      transactions.executeWithoutResult(_ -> write(pool, "committed"));
       assertStale(
           10,
           () ->
-              transactions.executeWithoutResult(status -> {
+              transactions.executeWithoutResult(_ -> {
                 write(pool, "paused before the commit");
                 engine.claim(11);
               }));
@@ -207,7 +207,7 @@ abstract class BoundDataSourceContract {
       status.setRollbackOnly();
     });
     engine.claim(11);
-    assertStale(10, () -> transactions.executeWithoutResult(status -> write(bound, "stale")));
+    assertStale(10, () -> transactions.executeWithoutResult(_ -> write(bound, "stale")));
     assertThat(engine.entries()).isEmpty();
   }
 

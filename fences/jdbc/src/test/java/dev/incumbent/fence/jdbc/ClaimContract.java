@@ -67,7 +67,7 @@ abstract class ClaimContract {
         try {
           JdbcFence fence = JdbcFence.of(pool, scene.scope(), "ledger");
           assertThat(fence.confirms(Scene.claim(5))).as("level %d", level).isFalse();
-        } catch (RejectedException e) {
+        } catch (RejectedException _) {
           assertThat(database().dialect()).isNotIn(SqlDialect.POSTGRESQL, SqlDialect.H2);
         }
       }

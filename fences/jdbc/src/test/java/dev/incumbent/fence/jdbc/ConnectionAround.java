@@ -117,7 +117,7 @@ final class ConnectionAround {
         Proxy.newProxyInstance(
             ConnectionAround.class.getClassLoader(),
             new Class<?>[] {type},
-            (proxy, method, args) -> call.answer(method, args)));
+            (_, method, args) -> call.answer(method, args)));
   }
 
   private static @Nullable Object invoke(

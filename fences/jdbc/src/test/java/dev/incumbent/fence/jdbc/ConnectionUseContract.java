@@ -143,10 +143,9 @@ abstract class ConnectionUseContract {
     inner.setPropagationBehavior(job.value());
     String insert = "INSERT INTO ledger VALUES (?, ?, 5)";
     new TransactionTemplate(manager)
-        .executeWithoutResult(caller -> {
+        .executeWithoutResult(_ -> {
           jdbc.queryForList("SELECT entry FROM ledger WHERE 1 = 0");
-          lead(
-              scene, () -> inner.execute(it -> jdbc.update(insert, scene.ledger().scope(), entry)));
+          lead(scene, () -> inner.execute(_ -> jdbc.update(insert, scene.ledger().scope(), entry)));
         });
   }
 
@@ -155,7 +154,7 @@ abstract class ConnectionUseContract {
     FencedScene scene = claimed();
     assertThatThrownBy(() ->
             transactions(scene)
-                .executeWithoutResult(status -> {
+                .executeWithoutResult(_ -> {
                   insert(scene, "the caller's", 0);
                   lead(scene, () -> insert(scene, "the leader's", 5));
                   scene.claim(6);

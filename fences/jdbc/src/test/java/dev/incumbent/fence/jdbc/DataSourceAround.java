@@ -19,7 +19,7 @@ abstract class DataSourceAround implements DataSource {
     return new DataSourceAround(target) {
       @Override
       Connection changed(Connection connection) {
-        return ConnectionAround.beforeCommit(connection, it -> {});
+        return ConnectionAround.beforeCommit(connection, _ -> {});
       }
     };
   }

@@ -135,7 +135,7 @@ abstract class DemotedPrimaryContract {
           };
 
       Await.until("a probe has ended", () -> FencedDataSource.withoutFence(work));
-      assertThat(used.get(0).isClosed()).isFalse();
+      assertThat(used.getFirst().isClosed()).isFalse();
     }
   }
 
@@ -155,7 +155,7 @@ abstract class DemotedPrimaryContract {
   private int portOf(DataSource pool) throws SQLException {
     try (Connection connection = pool.getConnection()) {
       String query = first.url().contains("postgresql") ? "SHOW port" : "SELECT @@port";
-      return Integer.parseInt(UnnamedStatements.column(connection, query).get(0));
+      return Integer.parseInt(UnnamedStatements.column(connection, query).getFirst());
     }
   }
 
@@ -171,7 +171,7 @@ abstract class DemotedPrimaryContract {
     try (Connection connection = CurrentLeadership.call(leadership, source::getConnection)) {
       UnnamedStatements.execute(connection, WRITE);
       return true;
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return false;
     }
   }

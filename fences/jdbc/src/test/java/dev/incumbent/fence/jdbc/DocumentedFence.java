@@ -108,7 +108,7 @@ final class DocumentedFence {
     try {
       DeadlockRival.execute(plain.connection(), "SELECT 1");
       return false;
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return true;
     }
   }

@@ -135,6 +135,6 @@ final class DriverConnectionsTest {
   }
 
   private static String session(Connection connection) throws SQLException {
-    return UnnamedStatements.column(connection, "SELECT pg_backend_pid()").get(0);
+    return UnnamedStatements.column(connection, "SELECT pg_backend_pid()").getFirst();
   }
 }

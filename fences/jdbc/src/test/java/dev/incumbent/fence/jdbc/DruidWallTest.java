@@ -61,7 +61,7 @@ final class DruidWallTest {
           new DataSourceAround(pool) {
             @Override
             Connection changed(Connection connection) {
-              return ConnectionAround.beforeCommit(connection, it -> {});
+              return ConnectionAround.beforeCommit(connection, _ -> {});
             }
           };
       FencedScene hidden = FencedScene.created(database, wrapped);

@@ -57,7 +57,7 @@ final class EndedAtCommit extends DataSourceAround implements AutoCloseable {
   private void end(int session) {
     try (Statement statement = ending.createStatement()) {
       statement.execute(database.endSession(session));
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       // H2 itself may stumble over the commit.
     }
   }

@@ -219,7 +219,7 @@ final class FailoverWatchTest {
     Await.until(() -> {
       try {
         return execute(new DriverManagerDataSource(first.url(pooler.port())), "SELECT 1");
-      } catch (SQLException e) {
+      } catch (SQLException _) {
         return false;
       }
     });

@@ -20,7 +20,7 @@ abstract class FencedDataSourceConformance extends FenceKit {
     FencedDataSource claiming =
         FencedDataSource.builder(database().dataSource()).claimsThrough(gate).build();
     return FenceUnderTest.of(scene.space(), claiming::fence, scene::write, scene::entries)
-        .endsStaleLeaderships((leader, effect, callback) ->
+        .endsStaleLeaderships((leader, effect, _) ->
             leader.call(
                 () -> FencedDataSourceContract.insert(scene, effect, leader.token().value())))
         .halfWrites(fateOfPassedWrites(), scene::beginWrite)

@@ -60,7 +60,7 @@ abstract class FencedDataSourceContract {
               unused.close();
               Connection wrapper = driver;
               for (String ignored : List.of("commit", "rollback", "close")) {
-                wrapper = ConnectionAround.replacing(ignored, wrapper, it -> null);
+                wrapper = ConnectionAround.replacing(ignored, wrapper, _ -> null);
               }
               return wrapper;
             }
@@ -149,7 +149,7 @@ abstract class FencedDataSourceContract {
   final void s3_checksOnEachWayFromWhatADriverGivesOutToItsConnection() throws Exception {
     FencedScene scene = FencedScene.created(database());
     scene.claim(5);
-    boolean unused = scene.lead(5, () -> writeTooLateOnEachWay(scene));
+    boolean _ = scene.lead(5, () -> writeTooLateOnEachWay(scene));
     assertThat(scene.entries()).isEmpty();
   }
 
@@ -258,7 +258,7 @@ abstract class FencedDataSourceContract {
   private static List<Throwable> inAnotherThread(Runnable work) throws InterruptedException {
     List<Throwable> thrown = new CopyOnWriteArrayList<>();
     Thread thread = new Thread(work);
-    thread.setUncaughtExceptionHandler((same, e) -> thrown.add(e));
+    thread.setUncaughtExceptionHandler((_, e) -> thrown.add(e));
     thread.start();
     thread.join();
     return thrown;
@@ -271,10 +271,10 @@ abstract class FencedDataSourceContract {
     scene.lead(5, () -> insert(scene, "there", 5));
     TransactionTemplate reading = transactions(scene);
     reading.setReadOnly(true);
-    Integer read = scene.lead(5, () -> reading.execute(status -> count(scene)));
+    Integer read = scene.lead(5, () -> reading.execute(_ -> count(scene)));
     assertThat(read).isEqualTo(1);
     scene.claim(6);
-    assertThatThrownBy(() -> scene.lead(5, () -> reading.execute(status -> count(scene))))
+    assertThatThrownBy(() -> scene.lead(5, () -> reading.execute(_ -> count(scene))))
         .isInstanceOf(StaleTokenException.class);
   }
 
@@ -390,7 +390,7 @@ abstract class FencedDataSourceContract {
     Callable<Boolean> define =
         () ->
             transactions(scene)
-                .execute(status -> {
+                .execute(_ -> {
                   template.execute("/* staging */ CREATE TABLE IF NOT EXISTS by_a_leader (i INT)");
                   return insert(scene, "with its table", 5);
                 });
@@ -553,7 +553,7 @@ abstract class FencedDataSourceContract {
         5,
         () ->
             transactions(scene)
-                .execute(status -> {
+                .execute(_ -> {
                   nested.executeWithoutResult(inner -> {
                     insert(scene, "dropped", 5);
                     inner.setRollbackOnly();
@@ -571,7 +571,7 @@ abstract class FencedDataSourceContract {
   }
 
   static boolean inTransaction(FencedScene scene, String entry, long token) {
-    return Boolean.TRUE.equals(transactions(scene).execute(status -> insert(scene, entry, token)));
+    return Boolean.TRUE.equals(transactions(scene).execute(_ -> insert(scene, entry, token)));
   }
 
   static boolean insert(FencedScene scene, String entry, long token) {

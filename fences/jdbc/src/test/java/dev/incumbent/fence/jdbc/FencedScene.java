@@ -84,7 +84,7 @@ record FencedScene(
 
   /** Writes as the task of that leader does. */
   void write(Claim writer, String effect) throws Exception {
-    boolean unused =
+    boolean _ =
         lead(writer, () -> FencedDataSourceContract.insert(this, effect, writer.token().value()));
   }
 

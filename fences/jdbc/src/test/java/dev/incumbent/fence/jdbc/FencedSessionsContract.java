@@ -27,7 +27,7 @@ abstract class FencedSessionsContract extends FencedDataSourceContract {
     FencedScene scene = FencedScene.created(database());
     scene.claim(5);
     Consumer<Object> overtaken =
-        status -> {
+        _ -> {
           insert(scene, "half done", 5);
           scene.claim(6);
         };
@@ -58,7 +58,7 @@ abstract class FencedSessionsContract extends FencedDataSourceContract {
                   left::get,
                   () ->
                       transactions(scene)
-                          .execute(status -> {
+                          .execute(_ -> {
                             insert(scene, "half done", successor - 1);
                             scene.claim(successor);
                             left.set(later);
@@ -79,7 +79,7 @@ abstract class FencedSessionsContract extends FencedDataSourceContract {
                 5,
                 () ->
                     transactions(scene)
-                        .execute(status -> {
+                        .execute(_ -> {
                           insert(scene, "half done", 5);
                           scene.claim(6);
                           return insert(scene, "too late", 5);
@@ -99,7 +99,7 @@ abstract class FencedSessionsContract extends FencedDataSourceContract {
                 5,
                 () ->
                     transactions(scene)
-                        .execute(status -> {
+                        .execute(_ -> {
                           insert(scene, "half done", 5);
                           scene.claim(6);
                           pool.endNext();
@@ -132,9 +132,9 @@ abstract class FencedSessionsContract extends FencedDataSourceContract {
             transactions(scene)
                 .execute(status -> {
                   insert(scene, "dropped", 5);
-                  suspending.execute(second -> {
+                  suspending.execute(_ -> {
                     insert(scene, "second", 5);
-                    return suspending.execute(third -> insert(scene, "third", 5));
+                    return suspending.execute(_ -> insert(scene, "third", 5));
                   });
                   status.setRollbackOnly();
                   return true;
@@ -145,10 +145,10 @@ abstract class FencedSessionsContract extends FencedDataSourceContract {
                 5,
                 () ->
                     transactions(scene)
-                        .execute(status -> {
+                        .execute(_ -> {
                           insert(scene, "outer", 5);
                           scene.claim(6);
-                          return suspending.execute(second -> insert(scene, "too late", 5));
+                          return suspending.execute(_ -> insert(scene, "too late", 5));
                         })))
         .isInstanceOf(StaleTokenException.class);
     assertThat(scene.entries()).containsExactly("second", "third");
@@ -215,9 +215,9 @@ abstract class FencedSessionsContract extends FencedDataSourceContract {
     manager.setEnforceReadOnly(true);
     TransactionTemplate reading = new TransactionTemplate(manager);
     reading.setReadOnly(true);
-    Boolean isEmpty = scene.lead(5, () -> reading.execute(status -> count(scene) == 0));
+    Boolean isEmpty = scene.lead(5, () -> reading.execute(_ -> count(scene) == 0));
     assertThat(isEmpty).isTrue();
-    assertThatThrownBy(() -> scene.lead(5, () -> reading.execute(status -> insert(scene, "x", 5))))
+    assertThatThrownBy(() -> scene.lead(5, () -> reading.execute(_ -> insert(scene, "x", 5))))
         .isInstanceOf(DataAccessException.class);
   }
 }

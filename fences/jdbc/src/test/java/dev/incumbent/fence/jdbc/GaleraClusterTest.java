@@ -118,7 +118,7 @@ final class GaleraClusterTest {
     return Proxy.newProxyInstance(
         GaleraClusterTest.class.getClassLoader(),
         new Class<?>[] {Statement.class},
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           if (arguments != null && arguments[0] instanceof String sql) {
             arguments[0] = sql.replace("'wsrep_on'", "'no_such_variable'");
           }

@@ -54,7 +54,7 @@ final class H2AbortedSessionTest {
     held.createStatement().execute("SELECT 1");
 
     fenced.fence().claim(claim(6));
-    var unused = catchThrowable(held::close);
+    var _ = catchThrowable(held::close);
 
     assertThat(session(pool)).isPositive();
   }
@@ -68,7 +68,7 @@ final class H2AbortedSessionTest {
     fenced.fence().claim(claim(5));
     int aborted = abortIdleSession();
 
-    var unused = catchThrowable(() -> session(fenced));
+    var _ = catchThrowable(() -> session(fenced));
 
     assertThat(session(pool)).isNotEqualTo(aborted);
   }
@@ -81,7 +81,7 @@ final class H2AbortedSessionTest {
     fenced.fence().claim(claim(5));
     int aborted = abortIdleSession();
 
-    var unused = catchThrowable(() -> fenced.fence().claim(claim(6)));
+    var _ = catchThrowable(() -> fenced.fence().claim(claim(6)));
 
     assertThat(session(pool)).isNotEqualTo(aborted);
   }

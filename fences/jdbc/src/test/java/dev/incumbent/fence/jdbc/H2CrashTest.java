@@ -41,7 +41,7 @@ final class H2CrashTest {
     fence.create();
     assertThat(fence.createScope(space)).isTrue();
     fence.claim(Scene.claim(5));
-    started.get(0).destroyForcibly().waitFor();
+    started.getFirst().destroyForcibly().waitFor();
 
     assertThat(fenceAt(startServer()).findRecord()).map(FenceRecord::token).contains(5L);
   }

@@ -15,6 +15,6 @@ final class JoinedTransaction extends DataSourceAround {
   @Override
   Connection changed(Connection connection) throws SQLException {
     connection.close();
-    return ConnectionAround.replacing("close", callers, same -> null);
+    return ConnectionAround.replacing("close", callers, _ -> null);
   }
 }

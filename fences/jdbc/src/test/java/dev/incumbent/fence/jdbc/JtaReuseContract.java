@@ -41,7 +41,7 @@ abstract class JtaReuseContract {
   @AfterEach
   final void close() throws Exception {
     if (manager.getTransaction() != null) {
-      Throwable unused = catchThrowable(manager::rollback);
+      Throwable _ = catchThrowable(manager::rollback);
     }
     cleanUp.close();
   }
@@ -104,7 +104,7 @@ abstract class JtaReuseContract {
           .isInstanceOf(SQLException.class);
       assertThatThrownBy(() -> scene.ledger().write(connection, "after", 5))
           .isInstanceOf(SQLException.class);
-      Throwable unused = catchThrowable(manager::commit);
+      Throwable _ = catchThrowable(manager::commit);
     }
     assertThat(scene.entries()).isEmpty();
   }

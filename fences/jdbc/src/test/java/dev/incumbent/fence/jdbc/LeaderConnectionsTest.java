@@ -54,7 +54,7 @@ final class LeaderConnectionsTest {
     return DriverProxy.before(
         kind,
         target,
-        (proxy, method, args) -> {
+        (_, method, args) -> {
           if (method.getName().equals("cancel")) {
             answered.await();
           }

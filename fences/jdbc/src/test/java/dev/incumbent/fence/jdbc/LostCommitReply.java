@@ -49,7 +49,7 @@ final class LostCommitReply extends DataSourceAround {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {type},
-            (proxy, method, args) -> {
+            (_, method, args) -> {
               Object result;
               try {
                 result = method.invoke(target, args);

@@ -40,7 +40,7 @@ abstract class ManyBlockedClaimsContract {
       holders.add(rows.get(i).openTransactionOfToken5());
     }
     pool.setMaximumPoolSize(POOL);
-    fence = JdbcFence.of(pool, rows.get(0).scope(), "ledger");
+    fence = JdbcFence.of(pool, rows.getFirst().scope(), "ledger");
   }
 
   @AfterEach

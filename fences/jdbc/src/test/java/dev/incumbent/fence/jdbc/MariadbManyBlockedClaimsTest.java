@@ -62,7 +62,7 @@ final class MariadbManyBlockedClaimsTest extends ManyBlockedClaimsContract {
 
   private static <T> T rewriting(Class<T> type, Object target, UnaryOperator<String> rewrite) {
     InvocationHandler calls =
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           if (arguments != null && arguments[0] instanceof String sql) {
             arguments[0] = rewrite.apply(sql);
           }

@@ -57,7 +57,7 @@ final class MariadbQuietLogTest {
     return Proxy.newProxyInstance(
         getClass().getClassLoader(),
         new Class<?>[] {type},
-        (proxy, method, args) -> {
+        (_, method, args) -> {
           try {
             Object result = method.invoke(target, args);
             if (method.getName().equals("setReadOnly") && args[0].equals(true)) {

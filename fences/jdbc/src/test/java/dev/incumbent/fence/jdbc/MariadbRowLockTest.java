@@ -30,7 +30,7 @@ final class MariadbRowLockTest extends MysqlRowLockContract {
   @Test
   void s3_anErrorWithoutAStateIsNotHiddenByLockingAgain() throws Exception {
     ConnectionAround.Prelude fails =
-        it -> {
+        _ -> {
           throw new SQLException("no state");
         };
     DataSource failing =

@@ -112,7 +112,7 @@ abstract class MoveContract {
     try {
       scene.fence().move(NEW, OptionalLong.empty(), Duration.ofSeconds(2));
       return true;
-    } catch (UnavailableException e) {
+    } catch (UnavailableException _) {
       return false;
     }
   }
@@ -121,7 +121,7 @@ abstract class MoveContract {
     try {
       holder.commit();
       return true;
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return false;
     }
   }

@@ -115,7 +115,7 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
             return ConnectionAround.beforePrepared(
                 connection,
                 search,
-                it -> {
+                _ -> {
                   searches.incrementAndGet();
                   answers.acquireUninterruptibly();
                 });

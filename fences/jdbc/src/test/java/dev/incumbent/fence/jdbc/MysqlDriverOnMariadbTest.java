@@ -40,10 +40,10 @@ final class MysqlDriverOnMariadbTest {
     scene.lead(5, () -> insert(scene, "there", 5));
     TransactionTemplate reading = transactions(scene);
     reading.setReadOnly(true);
-    Integer read = scene.lead(5, () -> reading.execute(status -> count(scene)));
+    Integer read = scene.lead(5, () -> reading.execute(_ -> count(scene)));
     assertThat(read).isEqualTo(1);
     scene.claim(6);
-    assertThatThrownBy(() -> scene.lead(5, () -> reading.execute(status -> count(scene))))
+    assertThatThrownBy(() -> scene.lead(5, () -> reading.execute(_ -> count(scene))))
         .isInstanceOf(StaleTokenException.class);
   }
 }

@@ -66,9 +66,9 @@ final class MysqlReplicaTest {
           Connection changed(Connection connection) {
             return ConnectionAround.beforeStatement(
                 ConnectionAround.beforeStatement(
-                    connection, "COMMIT", it -> database.run("SET GLOBAL read_only = 0")),
+                    connection, "COMMIT", _ -> database.run("SET GLOBAL read_only = 0")),
                 "START TRANSACTION READ ONLY",
-                it -> database.run("SET GLOBAL read_only = 1"));
+                _ -> database.run("SET GLOBAL read_only = 1"));
           }
         };
     FencedScene scene = FencedScene.created(database, splitting);
@@ -95,7 +95,7 @@ final class MysqlReplicaTest {
       fence.createScope(Scene.SPACE);
       fence.claim(Scene.claim(5));
       server.restartWith("--innodb-read-only");
-      assertThatThrownBy(() -> fence.transaction(Scene.writer(5), connection -> true))
+      assertThatThrownBy(() -> fence.transaction(Scene.writer(5), _ -> true))
           .hasMessageContaining("requires the primary");
       assertThatThrownBy(() -> fence.claim(Scene.claim(5)))
           .hasMessageContaining("requires the primary");

@@ -62,7 +62,7 @@ abstract class MysqlRowLockContract {
       @Override
       Connection changed(Connection unused) throws SQLException {
         unused.close();
-        return ConnectionAround.replacing("close", connection, it -> null);
+        return ConnectionAround.replacing("close", connection, _ -> null);
       }
     };
   }
@@ -126,7 +126,7 @@ abstract class MysqlRowLockContract {
             return scene[0] == null
                 ? connection
                 : ConnectionAround.beforeStatement(
-                    connection, insert(scene[0], "late"), it -> scene[0].claim(6));
+                    connection, insert(scene[0], "late"), _ -> scene[0].claim(6));
           }
         };
     scene[0] = claimed(database(), claimedInBetween);

@@ -76,7 +76,7 @@ abstract class NestedLeadershipContract {
     Callable<Boolean> work =
         () ->
             transactions(outer)
-                .execute(status -> {
+                .execute(_ -> {
                   write("late");
                   expiring.giveUp("expired");
                   return true;

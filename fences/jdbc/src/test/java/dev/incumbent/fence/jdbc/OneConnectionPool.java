@@ -41,7 +41,7 @@ final class OneConnectionPool implements DataSource, AutoCloseable {
         Proxy.newProxyInstance(
             OneConnectionPool.class.getClassLoader(),
             new Class<?>[] {Connection.class},
-            (proxy, method, args) -> {
+            (_, method, args) -> {
               if (method.getName().equals("close")) {
                 lent.set(false);
                 return null;

@@ -80,7 +80,7 @@ final class PgpoolEvictionTest {
                   WRITER,
                   it -> {
                     String query = "SHOW idle_in_transaction_session_timeout";
-                    shown.complete(UnnamedStatements.column(it, query).get(0));
+                    shown.complete(UnnamedStatements.column(it, query).getFirst());
                     return woken.join();
                   });
             } catch (SQLException e) {

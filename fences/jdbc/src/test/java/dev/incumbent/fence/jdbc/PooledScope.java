@@ -26,7 +26,7 @@ final class PooledScope {
             })
         .splitWrites((claim, effect) -> {
           // The control: the check commits, and the write follows in a transaction of its own.
-          fence.transaction(Scene.writer(claim), connection -> true);
+          fence.transaction(Scene.writer(claim), _ -> true);
           // Stands for a short pause: a write is late only if a claim and a read fit in here.
           TimeUnit.MILLISECONDS.sleep(effect.hashCode() & 31);
           try (Connection connection = pool.getConnection()) {

@@ -73,7 +73,7 @@ final class PostgresFenceQueueTest {
               : claimPatiently();
       awaitWaiters("advisory", 1);
       Future<String> script = threads.submit(() -> db.attempt(db.as(1), INSERT));
-      Future<?> fenced = threads.submit(() -> patient.transaction(db.writer("ship", 1), it -> 1));
+      Future<?> fenced = threads.submit(() -> patient.transaction(db.writer("ship", 1), _ -> 1));
       awaitWaiters("advisory", 3);
       holder.commit();
 
@@ -89,7 +89,7 @@ final class PostgresFenceQueueTest {
     try (Connection holder = open(1, INSERT);
         Connection other = open(9, INSERT)) {
       ProtectedSchema.create().claim("ship", 5);
-      Future<?> unused = claimPatiently();
+      Future<?> _ = claimPatiently();
       awaitWaiters("advisory", 1);
       assertThat(db.attempt(db.as(9), INSERT)).isEmpty();
 
@@ -135,7 +135,7 @@ final class PostgresFenceQueueTest {
   void evictsAWriterThatLocksInTheReverseOrderThroughAnEarlierClaim() throws Exception {
     db.run("ALTER ROLE " + db.name() + " SET deadlock_timeout = '1h'");
     try (Connection old = open(1, "SET deadlock_timeout = '1h';" + OLD_CHECK)) {
-      Future<?> unused = claimPatiently();
+      Future<?> _ = claimPatiently();
       awaitWaiters("transactionid", 1);
       Future<?> write = threads.submit(() -> old.createStatement().execute(INSERT));
       awaitWaiters("advisory", 1);
@@ -155,13 +155,13 @@ final class PostgresFenceQueueTest {
       Future<?> claim = claimPatiently();
       awaitWaiters("transactionid", 1);
       for (Connection old : List.of(one, two)) {
-        Future<?> unused = threads.submit(() -> old.createStatement().execute(INSERT));
+        Future<?> _ = threads.submit(() -> old.createStatement().execute(INSERT));
       }
       awaitWaiters("advisory", 2);
       String claimer =
           "SELECT pid FROM pg_locks WHERE relation = 'incumbent_fence'::regclass"
               + " AND mode = 'RowExclusiveLock'";
-      int waiting = Integer.parseInt(db.column(claimer).get(0));
+      int waiting = Integer.parseInt(db.column(claimer).getFirst());
 
       assertThat(SqlDialect.POSTGRESQL.dialect().endHolders(evictor, waiting, "ship", 2))
           .hasSize(2);

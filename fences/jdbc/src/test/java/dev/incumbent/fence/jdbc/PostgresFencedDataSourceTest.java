@@ -36,7 +36,7 @@ final class PostgresFencedDataSourceTest extends FencedSessionsContract {
                 5,
                 () ->
                     transactions(scene)
-                        .execute(status -> template.update("INSERT INTO once VALUES (1)"))))
+                        .execute(_ -> template.update("INSERT INTO once VALUES (1)"))))
         .isInstanceOf(DataIntegrityViolationException.class);
     scene.lead(5, () -> inTransaction(scene, "the next", 5));
     assertThat(scene.entries()).containsExactly("the next");

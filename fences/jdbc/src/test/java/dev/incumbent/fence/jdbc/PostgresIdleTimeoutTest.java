@@ -109,7 +109,7 @@ final class PostgresIdleTimeoutTest {
   @Test
   void s4_setsNoLimitAfterTheUserIsRotated() throws Exception {
     Scene scene = Scene.claimed(database, 5);
-    DataSource unused = database.user("rotated");
+    DataSource _ = database.user("rotated");
     database.run("CREATE USER rotated1 IN ROLE rotated", "CREATE USER rotated2 IN ROLE rotated");
     PGSimpleDataSource source = new PGSimpleDataSource();
     source.setUrl(database.address().url() + "?user=rotated1");
@@ -229,7 +229,7 @@ final class PostgresIdleTimeoutTest {
   }
 
   private static String limit(Connection connection) throws SQLException {
-    return UnnamedStatements.column(connection, "SHOW " + LIMIT).get(0);
+    return UnnamedStatements.column(connection, "SHOW " + LIMIT).getFirst();
   }
 
   private boolean canEnd(DataSource claimer, DataSource writer) throws SQLException {

@@ -66,7 +66,7 @@ final class PostgresSerializableClaimTest {
   /** The pooler has one server connection. */
   @Test
   void claimLeavesTheSessionSerializable() throws Exception {
-    var unused = createSerializable("serializable_pooled");
+    var _ = createSerializable("serializable_pooled");
     try (PgBouncer pooler = PgBouncer.before(database.port())) {
       DataSource pooled = connect(pooler.port(), "serializable_pooled");
 

@@ -35,7 +35,7 @@ final class PostgresStaleReadTest {
   private static boolean hasClaim(PostgresPair pair, FencedScene scene) {
     try {
       return pair.onStandby(scene.space().election().value()).token() == 6;
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return false; // The row has not arrived yet.
     }
   }

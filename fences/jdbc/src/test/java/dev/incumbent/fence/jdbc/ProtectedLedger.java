@@ -35,7 +35,7 @@ final class ProtectedLedger {
             SPACE, this::open, this::insert, () -> Set.copyOf(db.column("TABLE ledger")))
         .halfWrites(PassedWrites.ENDED, this::insertWithoutCommit)
         .busyWriters(64)
-        .refusesWithoutToken((writer, effect) -> insertWithoutGrant(effect))
+        .refusesWithoutToken((_, effect) -> insertWithoutGrant(effect))
         .splitWrites(this::checkThenBypass)
         .lostBy(() -> db.run("DELETE FROM incumbent_fence WHERE scope = '" + SCOPE + "'"));
   }
@@ -63,7 +63,7 @@ final class ProtectedLedger {
   }
 
   private void check(Claim writer) throws SQLException {
-    boolean unused = open().transaction(Scene.writer(writer), connection -> true);
+    boolean _ = open().transaction(Scene.writer(writer), _ -> true);
   }
 
   private Step insertWithoutCommit(Claim writer, String effect) throws SQLException {

@@ -68,7 +68,7 @@ record ProtectedSchema(String name, String url) {
 
   /** Runs statements in one session. */
   void run(String... statements) throws SQLException {
-    boolean unused = run(dataSource(), statements);
+    boolean _ = run(dataSource(), statements);
   }
 
   static boolean run(DataSource source, String... statements) throws SQLException {

@@ -113,7 +113,7 @@ final class ProtectedTableTest {
   @Test
   void theGrantDoesNotStayOnAPooledConnection() throws Exception {
     try (Connection physical = db.connect()) {
-      Connection kept = ConnectionAround.replacing("close", physical, unused -> null);
+      Connection kept = ConnectionAround.replacing("close", physical, _ -> null);
       FencedDataSource fenced =
           db.fenced(
               new DriverDataSource(db.url(), "", "") {

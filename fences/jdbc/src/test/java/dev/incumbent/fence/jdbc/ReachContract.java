@@ -127,14 +127,14 @@ abstract class ReachContract {
       execute(connection, JdbcRoute.UPDATE);
       connection.setAutoCommit(true);
     } else if (reached instanceof Statement statement) {
-      Throwable unused =
+      Throwable _ =
           catchThrowable(
               statement instanceof PreparedStatement prepared
                   ? () -> prepared.execute()
                   : () -> statement.execute(JdbcRoute.UPDATE));
       write(statement.getConnection());
     } else if (reached instanceof ResultSet rows) {
-      Throwable unused =
+      Throwable _ =
           catchThrowable(() -> {
             rows.updateInt("n", -1_000 * writes);
             rows.updateRow();

@@ -38,6 +38,6 @@ final class RealMysqlBlockedClaimTest extends MysqlBlockedClaimContract {
     String query =
         "SELECT CAST(SUM(VARIABLE_VALUE) AS SIGNED) FROM performance_schema.global_status"
             + " WHERE VARIABLE_NAME IN ('Handler_read_next', 'Handler_read_rnd_next')";
-    return Long.parseLong(UnnamedStatements.column(connection, query).get(0));
+    return Long.parseLong(UnnamedStatements.column(connection, query).getFirst());
   }
 }

@@ -37,7 +37,7 @@ abstract class RefusalContract {
   @Test
   final void s3_refusesAMissingTable() {
     JdbcFence fence = JdbcFence.of(database().emptyDataSource(), "counter", "sql");
-    assertThatThrownBy(() -> fence.transaction(Scene.writer(5), connection -> true))
+    assertThatThrownBy(() -> fence.transaction(Scene.writer(5), _ -> true))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("create()");
   }

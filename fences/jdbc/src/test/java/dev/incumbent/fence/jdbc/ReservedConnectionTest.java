@@ -63,7 +63,7 @@ final class ReservedConnectionTest {
     Await.until("it has asked the pool", () -> opened.size() == 2);
     first.close();
     try (Connection passedOn = second.get(30, TimeUnit.SECONDS)) {
-      assertThat(passedOn.unwrap(Connection.class)).isSameAs(opened.get(0));
+      assertThat(passedOn.unwrap(Connection.class)).isSameAs(opened.getFirst());
       reopen.run();
       reserved.borrow().close();
     }
@@ -136,7 +136,7 @@ final class ReservedConnectionTest {
             },
             threads,
             Duration.ofMillis(10));
-    opened.get(0).close();
+    opened.getFirst().close();
 
     Future<Connection> claim = threads.submit(reserved::borrow);
 
@@ -150,7 +150,7 @@ final class ReservedConnectionTest {
   @Test
   void replacesADeadConnectionAndReportsThePoolsFailure() throws Exception {
     ReservedConnection reserved = ReservedConnection.take(pool::getConnection, threads, NEVER);
-    opened.get(0).close();
+    opened.getFirst().close();
     isDown = true;
     assertThatThrownBy(reserved::borrow).isInstanceOf(SQLException.class).hasMessage("down");
     isDown = false;
@@ -166,7 +166,7 @@ final class ReservedConnectionTest {
   void exchangesItsConnectionRegularly() throws Exception {
     ReservedConnection reserved =
         ReservedConnection.take(pool::getConnection, threads, Duration.ofMillis(5));
-    Await.until("the first has gone back", () -> opened.get(0).isClosed());
+    Await.until("the first has gone back", () -> opened.getFirst().isClosed());
     closeAndAwaitRelease(reserved);
   }
 

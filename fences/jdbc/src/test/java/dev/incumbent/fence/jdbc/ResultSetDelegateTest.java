@@ -31,11 +31,11 @@ class ResultSetDelegateTest {
       Object result = sample(method.getReturnType(), 9);
       ResultSet rows =
           around(
-              (proxy, called, args) -> {
+              (_, called, args) -> {
                 received.add(called + Arrays.toString(args == null ? new Object[0] : args));
                 return result;
               },
-              (error, ranSql) -> error);
+              (error, _) -> error);
 
       assertThat(method.invoke(rows, arguments(method))).isEqualTo(result);
       assertThat(received).containsExactly(method + Arrays.toString(arguments(method)));
@@ -54,7 +54,7 @@ class ResultSetDelegateTest {
         intercepted.clear();
         ResultSet rows =
             around(
-                (proxy, called, args) -> {
+                (_, _, _) -> {
                   throw original;
                 },
                 (error, ranSql) -> {
@@ -105,7 +105,7 @@ class ResultSetDelegateTest {
         (ResultSet) target,
         errors,
         value -> value,
-        (proxy, method, args) -> {
+        (_, method, args) -> {
           intercepted.add(method.getName());
           return DriverProxy.pass(target, method, args);
         });

@@ -67,7 +67,7 @@ abstract class ReturnedConnectionContract {
   @AfterEach
   final void close() {
     for (AutoCloseable resource : opened) {
-      Throwable unused = catchThrowable(resource::close);
+      Throwable _ = catchThrowable(resource::close);
     }
     threads.shutdownNow();
   }
@@ -141,7 +141,7 @@ abstract class ReturnedConnectionContract {
 
     try (Connection next = leader.pool.source().getConnection()) {
       // The former borrower keeps using its handle, so the fence mostly finds it in a call.
-      var unused =
+      var _ =
           threads.submit(() -> {
             while (!threads.isShutdown()) {
               Throwable closed = catchThrowable(leader.connection::createStatement);
@@ -164,7 +164,7 @@ abstract class ReturnedConnectionContract {
     leader.loseConnection();
 
     try (Connection next = leader.pool.source().getConnection()) {
-      var unused = threads.submit(leader.connection::getAutoCommit);
+      var _ = threads.submit(leader.connection::getAutoCommit);
       leader.end(Work.LOCK);
       awaitAnAbort();
 
@@ -186,12 +186,12 @@ abstract class ReturnedConnectionContract {
 
     CompletableFuture<Boolean> idle = new CompletableFuture<>();
     opened.push(() -> idle.complete(false));
-    Leader busy = new Leader(it -> ConnectionAround.replacing("isClosed", it, any -> idle.join()));
+    Leader busy = new Leader(it -> ConnectionAround.replacing("isClosed", it, _ -> idle.join()));
     busy.begin();
 
     AtomicBoolean isClosed = new AtomicBoolean();
     Leader blocked =
-        new Leader(it -> ConnectionAround.replacing("isClosed", it, any -> isClosed.get()));
+        new Leader(it -> ConnectionAround.replacing("isClosed", it, _ -> isClosed.get()));
     blocked.begin();
     Future<?> call = threads.submit(() -> sleep(blocked.connection, 200));
     Await.until(() -> isSleeping(blocked.session));
@@ -290,7 +290,7 @@ abstract class ReturnedConnectionContract {
   private void awaitAnAbort() throws Exception {
     Leader later = new Leader(UnaryOperator.identity());
     later.begin();
-    boolean unused = sleep(later.connection, 3);
+    boolean _ = sleep(later.connection, 3);
     later.end(Work.LOCK);
     later.awaitEndOfSession();
   }

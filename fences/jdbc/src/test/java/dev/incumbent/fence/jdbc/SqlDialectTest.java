@@ -84,10 +84,10 @@ final class SqlDialectTest {
             Proxy.newProxyInstance(
                 SqlDialectTest.class.getClassLoader(),
                 new Class<?>[] {DatabaseMetaData.class},
-                (proxy, method, args) ->
+                (_, method, args) ->
                     method.getName().equals("getDatabaseProductName")
                         ? product
                         : method.invoke(real, args));
-    return ConnectionAround.replacing("getMetaData", connection, ignored -> renamed);
+    return ConnectionAround.replacing("getMetaData", connection, _ -> renamed);
   }
 }

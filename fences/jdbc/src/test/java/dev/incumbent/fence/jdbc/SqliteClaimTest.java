@@ -62,7 +62,7 @@ final class SqliteClaimTest extends ClaimContract {
     DataSource real = database().dataSource();
     Set<Thread> connecting = ConcurrentHashMap.newKeySet();
     InvocationHandler recording =
-        (proxy, method, args) -> {
+        (_, method, args) -> {
           if (method.getName().equals("getConnection")) {
             connecting.add(Thread.currentThread());
           }

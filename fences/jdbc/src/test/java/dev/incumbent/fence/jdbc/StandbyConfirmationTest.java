@@ -129,7 +129,7 @@ final class StandbyConfirmationTest {
         new FenceKit() {
           @Override
           protected FenceUnderTest fence() {
-            return FenceUnderTest.of(Scene.SPACE, current, (writer, effect) -> {}, Set::of)
+            return FenceUnderTest.of(Scene.SPACE, current, (_, _) -> {}, Set::of)
                 .laggingStandby(lagging);
           }
         };
@@ -147,7 +147,7 @@ final class StandbyConfirmationTest {
   private static boolean hasFirstClaim(JdbcFence lagging) {
     try {
       return lagging.findRecord().filter(it -> it.token() == 1).isPresent();
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return false; // The table has not arrived yet.
     }
   }

@@ -73,7 +73,7 @@ abstract class StreamedQueryContract {
     try {
       UnnamedStatements.execute(driver, "RELEASE SAVEPOINT probe");
       return true;
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return false;
     }
   }
@@ -307,7 +307,7 @@ abstract class StreamedQueryContract {
       throws Exception {
     Connection driver = driver();
     ConnectionAround.Prelude fails =
-        it -> {
+        _ -> {
           throw new OutOfMemoryError("Java heap space");
         };
     DataSource failing =
@@ -322,7 +322,7 @@ abstract class StreamedQueryContract {
     assertThatThrownBy(
             () -> {
               if (usesJdbcFence) {
-                fence.transaction(Scene.writer(5), it -> true);
+                fence.transaction(Scene.writer(5), _ -> true);
               } else {
                 try (Connection connection = borrow()) {
                   scene.ledger().write(connection, "lost", 5);

@@ -111,7 +111,7 @@ abstract class TaskContract {
     outer.claim(10);
     Callable<Boolean> task =
         () -> {
-          boolean unused = endLock() && insert(scene, "receipt", 0);
+          boolean _ = endLock() && insert(scene, "receipt", 0);
           outer.claim(11);
           return insert(scene, "stale", 0);
         };
@@ -311,7 +311,7 @@ abstract class TaskContract {
   @Test
   final void codeThatNoLeaderStartedCostsNoStatement() throws Exception {
     AtomicInteger checks = new AtomicInteger();
-    use(around(it -> ConnectionAround.beforePrepared(it, "SELECT", c -> checks.incrementAndGet())));
+    use(around(it -> ConnectionAround.beforePrepared(it, "SELECT", _ -> checks.incrementAndGet())));
     checks.set(0);
     write(Way.AUTOCOMMIT, "first");
     write(Way.COMMIT, "second");
@@ -328,7 +328,7 @@ abstract class TaskContract {
         around(it ->
             ConnectionAround.beforeCommit(
                 it,
-                c -> {
+                _ -> {
                   if (!Lineage.current().isEmpty()) {
                     Lineage.detach(work);
                     wouldWait.add(isAwaited(work));
@@ -371,7 +371,7 @@ abstract class TaskContract {
         execute(connection, "SELECT COUNT(*) FROM incumbent_fence", insertOf("of a request"));
         scene.claim(6);
         Callable<Boolean> wait = () -> inStream.complete(true) && end.join();
-        var unused = pool.submit(() -> scene.lead(6, () -> inParallelStream(wait)));
+        var _ = pool.submit(() -> scene.lead(6, () -> inParallelStream(wait)));
         Await.answer(inStream);
         Callable<Boolean> commit =
             () -> {
@@ -398,7 +398,7 @@ abstract class TaskContract {
           around(it ->
               ConnectionAround.beforeCommit(
                   it,
-                  c -> {
+                  _ -> {
                     if (!Lineage.current().isEmpty()) {
                       CompletableFuture.runAsync(() -> scene.claim(6)).join();
                     }
@@ -417,8 +417,8 @@ abstract class TaskContract {
               ConnectionAround.beforePrepared(
                   it,
                   "INSERT INTO ledger",
-                  c -> {
-                    boolean unused = endLock();
+                  _ -> {
+                    boolean _ = endLock();
                     wouldWait.add(isAwaited(work));
                   })));
       inTask(work, () -> insert(scene, "receipt", 0));

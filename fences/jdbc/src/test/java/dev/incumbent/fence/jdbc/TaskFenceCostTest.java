@@ -21,7 +21,7 @@ final class TaskFenceCostTest {
       try (HikariDataSource pool = database.pool()) {
         FencedScene scene = FencedScene.created(database, pool);
         scene.claim(5);
-        measure(scene, "query", i -> () -> FencedDataSourceContract.count(scene));
+        measure(scene, "query", _ -> () -> FencedDataSourceContract.count(scene));
         measure(
             scene,
             "transaction",

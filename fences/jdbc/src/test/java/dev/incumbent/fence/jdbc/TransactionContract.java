@@ -281,7 +281,7 @@ abstract class TransactionContract {
               return true;
             });
     leadership.stop();
-    assertThatThrownBy(() -> scene.fence().transaction(leadership, connection -> true))
+    assertThatThrownBy(() -> scene.fence().transaction(leadership, _ -> true))
         .isInstanceOf(LeadershipLostException.class);
     assertThat(scene.ledger()).containsExactly("while it led");
   }
@@ -302,7 +302,7 @@ abstract class TransactionContract {
         try {
           Writes.write(fence, scene, Scene.writer(5), "order " + i);
           acknowledged.add("order " + i);
-        } catch (OutcomeUnknownException | SQLException e) {
+        } catch (OutcomeUnknownException | SQLException _) {
           // The write was not acknowledged, so it may or may not be in the ledger.
         }
       }

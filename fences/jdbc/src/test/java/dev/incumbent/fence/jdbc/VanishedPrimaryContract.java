@@ -164,7 +164,7 @@ abstract class VanishedPrimaryContract {
     Connection unfenced = source.getConnection();
     Callable<Boolean> query = () -> execute(unfenced, "SELECT 1");
     FencedDataSource.withoutFence(query);
-    prepare("unfenced " + name, unfenced, it -> FencedDataSource.withoutFence(query));
+    prepare("unfenced " + name, unfenced, _ -> FencedDataSource.withoutFence(query));
     CountDownLatch open = new CountDownLatch(1);
     SqlWork<Boolean> work =
         it -> {
@@ -258,7 +258,7 @@ abstract class VanishedPrimaryContract {
   private static boolean works(FencedDataSource source) throws Exception {
     try (Connection connection = lead(Scene.writer(5), source::getConnection)) {
       return execute(connection, "SELECT 1");
-    } catch (SQLException | RejectedException e) {
+    } catch (SQLException | RejectedException _) {
       return false;
     }
   }

@@ -80,7 +80,7 @@ final class WritableReplicaTest {
 
   private static int port(DataSource database) throws SQLException {
     try (Connection connection = database.getConnection()) {
-      return Integer.parseInt(UnnamedStatements.column(connection, "SELECT @@port").get(0));
+      return Integer.parseInt(UnnamedStatements.column(connection, "SELECT @@port").getFirst());
     }
   }
 }

@@ -154,7 +154,7 @@ final class FenceTopic implements AutoCloseable {
         Daemon.start("incumbent-kafka-connect", lookup);
         lookup.get(waitMillis, TimeUnit.MILLISECONDS);
         return producer;
-      } catch (java.util.concurrent.TimeoutException e) {
+      } catch (java.util.concurrent.TimeoutException _) {
         LeadershipProducer.close(producer);
       } catch (Throwable e) {
         LeadershipProducer.close(producer);

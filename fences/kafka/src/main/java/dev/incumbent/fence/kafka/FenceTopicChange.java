@@ -228,7 +228,7 @@ final class FenceTopicChange {
       while (true) {
         try {
           return task.get(CHECK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
           requireTime();
         }
       }

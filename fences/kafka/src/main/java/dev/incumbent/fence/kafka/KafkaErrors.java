@@ -69,7 +69,7 @@ final class KafkaErrors {
 
   static String describe(Throwable thrown) {
     List<Throwable> causes = Causes.chain(thrown);
-    Throwable root = causes.get(causes.size() - 1);
+    Throwable root = causes.getLast();
     boolean named = root.getMessage() == null || root instanceof IOException;
     return named ? root.toString() : String.valueOf(root.getMessage());
   }

@@ -139,7 +139,7 @@ public final class KafkaTransaction<K, V> {
           sent.remove();
         }
         return;
-      } catch (TimeoutException e) {
+      } catch (TimeoutException _) {
         if (deadline.drainLeftNanos() <= 0) {
           throw new ExecutionException(new TimeoutException(deadline.reason()));
         }

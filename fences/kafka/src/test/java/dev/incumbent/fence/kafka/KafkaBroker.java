@@ -137,7 +137,7 @@ final class KafkaBroker {
   private boolean listens() {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       return socket.isConnected();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -146,7 +146,7 @@ final class KafkaBroker {
     broker.destroyForcibly().onExit().join();
     try (Stream<Path> files = Files.walk(data)) {
       files.sorted(Comparator.reverseOrder()).forEach(it -> it.toFile().delete());
-    } catch (IOException e) {
+    } catch (IOException _) {
       // They are below target/.
     }
   }

@@ -188,7 +188,7 @@ final class KafkaFenceTest {
               var offsets = Map.of(new TopicPartition(scope.data, 0), new OffsetAndMetadata(7));
               transaction.sendOffsets(offsets, consumer.groupMetadata());
             } else {
-              var unused = transaction.send(scope.record("blocked"));
+              var _ = transaction.send(scope.record("blocked"));
             }
           };
       assertThatThrownBy(() -> fence.transaction(expiring, blocked))
@@ -216,7 +216,7 @@ final class KafkaFenceTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Leadership.class, FencedLeadership.class},
-                (proxy, method, args) ->
+                (_, method, args) ->
                     method.getName().equals("drainWaitNanos")
                         ? (Object) (waitNanos.get() - (Long) args[0])
                         : AT_MOST);

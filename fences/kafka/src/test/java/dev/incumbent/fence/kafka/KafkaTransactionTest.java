@@ -39,7 +39,7 @@ final class KafkaTransactionTest {
         };
     KafkaTransaction<String, String> transaction = blockedUntil(isChecking, remaining);
     try {
-      var unused = transaction.send(RECORD);
+      var _ = transaction.send(RECORD);
       lease.complete(Duration.ZERO);
 
       awaitTheWatchThread();

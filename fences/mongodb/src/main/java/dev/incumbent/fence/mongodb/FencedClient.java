@@ -182,7 +182,7 @@ final class FencedClient implements InvocationHandler {
     if (name.equals("aggregate")) {
       return arguments[first] instanceof List<?> stages
               && !stages.isEmpty()
-              && firstKey(stages.get(stages.size() - 1)).matches("\\$(out|merge)")
+              && firstKey(stages.getLast()).matches("\\$(out|merge)")
           ? Effect.WRITE_OUTSIDE_TRANSACTIONS
           : Effect.READ;
     }

@@ -73,7 +73,7 @@ final class FencedClientTest {
 
   private Leadership lead(String election) throws Exception {
     CompletableFuture<Leadership> led = new CompletableFuture<>();
-    var unused =
+    var _ =
         coordinator.campaign(
             CampaignConfig.of(new ElectionName(election), new CandidateName("a")).build(),
             leadership -> {
@@ -145,7 +145,7 @@ final class FencedClientTest {
     assertThatThrownBy(() ->
             scope.transaction(
                 claim(1),
-                session -> {
+                _ -> {
                   assertThatCode(() -> scope.fence.claim(claim(2))).doesNotThrowAnyException();
                   effects.insertOne(effect("late"));
                 }))
@@ -157,7 +157,7 @@ final class FencedClientTest {
   void rejectsAWriteThatCannotJoinWithoutSpoilingTheTransaction() {
     scope.transaction(
         claim(1),
-        session -> {
+        _ -> {
           for (Runnable write : writesThatCannotJoin()) {
             assertThatThrownBy(write::run)
                 .isInstanceOf(RejectedException.class)
@@ -192,7 +192,7 @@ final class FencedClientTest {
 
   @Test
   void changesNothingWithoutALeadership() throws Exception {
-    var unused = lead("any");
+    var _ = lead("any");
     writes().forEach(Runnable::run);
     writesThatCannotJoin().forEach(Runnable::run);
     read();
@@ -220,7 +220,7 @@ final class FencedClientTest {
         .hasMessageContaining("Pass the leadership");
     leader
         .call(() ->
-            Lineage.carry(() -> own.transaction(leader, it -> fenced.insertOne(effect("inside")))))
+            Lineage.carry(() -> own.transaction(leader, _ -> fenced.insertOne(effect("inside")))))
         .run();
 
     Runnable late = leader.call(() -> Lineage.carry(write));
@@ -233,9 +233,9 @@ final class FencedClientTest {
   @Test
   void rejectsAQueryThatOutlivesItsTransaction() {
     WriterIdentity writer = WriterIdentity.of(claim(1));
-    FindIterable<Document> query = scope.fence.transaction(writer, it -> effects.find().limit(1));
+    FindIterable<Document> query = scope.fence.transaction(writer, _ -> effects.find().limit(1));
     assertThat(catchThrowable(query::first)).hasMessageContaining("has ended");
-    try (var cursor = scope.fence.transaction(writer, it -> effects.find().iterator())) {
+    try (var cursor = scope.fence.transaction(writer, _ -> effects.find().iterator())) {
       assertThat(catchThrowable(cursor::hasNext)).hasMessageContaining("has ended");
     }
   }

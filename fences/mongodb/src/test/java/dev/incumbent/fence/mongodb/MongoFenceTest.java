@@ -89,7 +89,7 @@ class MongoFenceTest {
     AtomicInteger runs = new AtomicInteger();
     scope.transaction(
         claim(1),
-        session -> {
+        _ -> {
           runs.incrementAndGet();
           try {
             other.claim(claim(9));
@@ -173,7 +173,7 @@ class MongoFenceTest {
   @Test
   void stopsRetryingAlthoughTheLeaseIsRenewed() {
     Consumer<ClientSession> conflicting =
-        session -> {
+        _ -> {
           MongoException conflict = new MongoException("conflict");
           conflict.addLabel(MongoException.TRANSIENT_TRANSACTION_ERROR_LABEL);
           throw conflict;
@@ -213,13 +213,13 @@ class MongoFenceTest {
           scope.write(claim(1), "nested");
         };
     Consumer<ClientSession> failing =
-        session -> {
+        _ -> {
           throw new IllegalStateException("mine");
         };
     assertThatThrownBy(() -> scope.transaction(claim(1), nesting.andThen(failing)))
         .hasMessage("mine");
     Consumer<ClientSession> swallowing =
-        session -> assertThatThrownBy(() -> scope.transaction(claim(1), nesting.andThen(failing)));
+        _ -> assertThatThrownBy(() -> scope.transaction(claim(1), nesting.andThen(failing)));
     assertThatThrownBy(() -> scope.transaction(claim(1), swallowing))
         .hasMessageContaining("a nested one failed")
         .hasRootCauseMessage("mine");
@@ -234,13 +234,13 @@ class MongoFenceTest {
   void rejectsANestedCallOfAnotherFenceOrGrantOnlyOnTheSameClient() throws Exception {
     MongoFence other = MongoFence.of(scope.client, scope.database, SCOPE + "2");
     WriterIdentity writer = WriterIdentity.of(claim(1));
-    assertThatThrownBy(() -> scope.transaction(claim(1), it -> other.transaction(writer, s -> 1)))
+    assertThatThrownBy(() -> scope.transaction(claim(1), _ -> other.transaction(writer, _ -> 1)))
         .hasMessageContaining("inside one of another fence or leadership");
-    assertThatThrownBy(() -> scope.transaction(claim(1), it -> scope.write(claim(2), "x")))
+    assertThatThrownBy(() -> scope.transaction(claim(1), _ -> scope.write(claim(2), "x")))
         .hasMessageContaining("inside one of another fence or leadership");
     try (MongoScope second = MongoScope.create()) {
       second.fence.claim(claim(1));
-      scope.transaction(claim(1), it -> second.write(claim(1), "elsewhere"));
+      scope.transaction(claim(1), _ -> second.write(claim(1), "elsewhere"));
       assertThat(second.effects()).containsExactly("elsewhere");
     }
   }

@@ -101,7 +101,7 @@ final class MongoScope implements AutoCloseable {
                   return true;
                 }))
         .endsLeadershipsOnlyByItsOwnCheck()
-        .writesLastCheckpoints((leader, effect, callback) ->
+        .writesLastCheckpoints((leader, effect, _) ->
             fence.transaction(
                 WriterIdentity.of(leader),
                 session -> {
@@ -123,7 +123,7 @@ final class MongoScope implements AutoCloseable {
   }
 
   void transaction(Claim writer, Consumer<ClientSession> work) {
-    var unused =
+    var _ =
         fence.transaction(
             WriterIdentity.of(writer),
             session -> {
@@ -198,7 +198,7 @@ final class MongoScope implements AutoCloseable {
       insert(session, effect);
       // Stands for some work: a write is late only if a whole claim fits in here.
       for (int i = 0; i < 10; i++) {
-        var unused = collection(EFFECTS).find(session).first();
+        var _ = collection(EFFECTS).find(session).first();
       }
       session.commitTransaction();
     }

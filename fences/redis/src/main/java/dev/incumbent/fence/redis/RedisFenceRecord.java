@@ -187,7 +187,7 @@ final class RedisFenceRecord {
               Optional.of(fields.get(6))
                   .filter(seconds -> !seconds.isEmpty())
                   .map(seconds -> Instant.ofEpochSecond(Long.parseLong(seconds)))));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       String message = "key '" + key + "' is not a valid fence: restore it, or use another scope";
       throw Failure.of(FailureCode.REJECTED, message).toException();
     }

@@ -172,7 +172,7 @@ final class RedisFenceFailoverTest {
   private static void lead(Coordinator coordinator, RedisFence fence, RedisServer elections) {
     Await.until("there is an id", () -> !elections.text("GET", "incumbent:id").isEmpty());
     fence.create(new TokenSpace(elections.text("GET", "incumbent:id"), SPACE.election()));
-    var unused =
+    var _ =
         coordinator.campaign(
             CampaignConfig.of(SPACE.election(), new CandidateName("a")).fencedBy(fence).build(),
             leadership -> writeUntilStopped(fence, leadership));
@@ -183,7 +183,7 @@ final class RedisFenceFailoverTest {
     while (!leadership.stopSignal().await(Duration.ofMillis(50))) {
       try {
         fence.as(leadership).call("SET", "writer", leadership.token().value());
-      } catch (IncumbentException e) {
+      } catch (IncumbentException _) {
         // Also hides the fence's rejection, as a scheduler does.
       }
     }

@@ -31,7 +31,7 @@ final class RedisFenceLeaseTest {
     server = RedisServer.started(ServerProgram.REDIS);
     fence = RedisFence.of(server.url() + "/orders");
     fence.create(SPACE);
-    var unused = claimed(fence, 1);
+    var _ = claimed(fence, 1);
   }
 
   @AfterEach

@@ -55,9 +55,9 @@ final class RedisScope {
   FenceUnderTest underTest() {
     return FenceUnderTest.of(SPACE, () -> obstructed ? proxied : fence, this::write, this::effects)
         .endsStaleLeaderships(
-            (leader, effect, callback) -> fence.as(leader).call("HINCRBY", data, effect, 1))
+            (leader, effect, _) -> fence.as(leader).call("HINCRBY", data, effect, 1))
         .endsLeadershipsOnlyByItsOwnCheck()
-        .writesLastCheckpoints((leader, effect, callback) ->
+        .writesLastCheckpoints((leader, effect, _) ->
             fence.as(WriterIdentity.of(leader)).call("HINCRBY", data, effect, 1))
         .waitsForSlowWrites((writer, effect) -> {
           proxy.delayBy(Duration.ofMillis(100));

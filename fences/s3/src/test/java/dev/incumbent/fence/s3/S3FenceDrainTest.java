@@ -39,12 +39,12 @@ final class S3FenceDrainTest extends DrainedWriteContract {
   @Override
   protected void writeUnanswered(WriterIdentity writer) {
     proxy.stallNextPut(() -> {});
-    fence.as(writer).update(content -> "unanswered".getBytes(UTF_8));
+    fence.as(writer).update(_ -> "unanswered".getBytes(UTF_8));
   }
 
   @Override
   protected void writeCheckpoint(WriterIdentity writer) {
-    fence.as(writer).update(content -> "checkpoint".getBytes(UTF_8));
+    fence.as(writer).update(_ -> "checkpoint".getBytes(UTF_8));
     assertThat(scope.lines()).containsExactly("checkpoint");
   }
 }

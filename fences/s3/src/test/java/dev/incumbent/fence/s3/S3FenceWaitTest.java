@@ -57,9 +57,9 @@ import software.amazon.awssdk.services.s3.S3Client;
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class S3FenceWaitTest {
   private static final Duration LEASE = Duration.ofMillis(300);
-  private static final Quirk NONE = (head, server) -> server.send();
+  private static final Quirk NONE = (_, server) -> server.send();
   private static final Quirk SLOW =
-      (head, server) -> {
+      (_, server) -> {
         pause(LEASE.multipliedBy(2));
         return server.send();
       };
@@ -152,7 +152,7 @@ final class S3FenceWaitTest {
               try {
                 append(scope.fence, TestClaims.of(1), "line");
                 return true;
-              } catch (UnavailableException contended) {
+              } catch (UnavailableException _) {
                 return false;
               }
             });
@@ -171,7 +171,7 @@ final class S3FenceWaitTest {
   private RequestProxy.PutFault answer(int status, String code, Runnable first) {
     return server -> {
       first.run();
-      return S3Quirks.answers(head -> true, status, code).respond("", server);
+      return S3Quirks.answers(_ -> true, status, code).respond("", server);
     };
   }
 
@@ -201,7 +201,7 @@ final class S3FenceWaitTest {
     S3Fence timed = withTimeout(Duration.ofSeconds(6));
     timed.rehearse();
     quirk =
-        (head, server) -> {
+        (_, server) -> {
           pause(Duration.ofMillis(3_100));
           return server.send();
         };
@@ -247,7 +247,7 @@ final class S3FenceWaitTest {
     Duration timeout = Duration.ofSeconds(4);
     withTimeout(timeout)
         .as(TestClaims.writer(1))
-        .update(content -> {
+        .update(_ -> {
           pause(timeout);
           return new byte[1];
         });
@@ -317,7 +317,7 @@ final class S3FenceWaitTest {
   @Test
   void namesTheSizeAndTheTtlWhenAClaimRunsOutOfTime() {
     scope.fence.as(TestClaims.writer(1)).replace(new byte[1 << 20]);
-    proxy.onNextPut(server -> {
+    proxy.onNextPut(_ -> {
       pause(Duration.ofSeconds(1));
       lease = Duration.ZERO;
       return new byte[0];

@@ -78,7 +78,7 @@ final class S3Scope implements AutoCloseable {
                   return with(content, effect);
                 }))
         .endsLeadershipsOnlyByItsOwnCheck()
-        .writesLastCheckpoints((leader, effect, callback) ->
+        .writesLastCheckpoints((leader, effect, _) ->
             fence.as(WriterIdentity.of(leader)).update(content -> with(content, effect)))
         .waitsForSlowWrites((writer, effect) -> {
           wire.delayBy(Duration.ofMillis(100));
@@ -126,7 +126,7 @@ final class S3Scope implements AutoCloseable {
   List<String> lines() {
     try {
       return new String(server.get(key), UTF_8).lines().skip(1).toList();
-    } catch (NoSuchKeyException e) {
+    } catch (NoSuchKeyException _) {
       return List.of();
     }
   }

@@ -100,9 +100,9 @@ final class FenceRequests {
         }
         TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
       }
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       throw unavailable("ZooKeeper did not respond in time");
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw unavailable("the thread was interrupted");
     }
@@ -114,7 +114,7 @@ final class FenceRequests {
     // A session's requests are answered in order, so the read need not wait for the sync's reply.
     session.sync(
         path,
-        (code, at, context) -> {
+        (code, _, _) -> {
           if (code(code) != Code.OK) {
             reply.complete(new ReadReply(code(code), Optional.empty()));
           }
@@ -123,7 +123,7 @@ final class FenceRequests {
     session.getData(
         path,
         false,
-        (code, at, context, data, stat) -> {
+        (code, _, _, data, stat) -> {
           String text = data == null ? "" : new String(data, UTF_8);
           Optional<NodeContent> node =
               Optional.ofNullable(stat).map(it -> new NodeContent(text, it));
@@ -142,7 +142,7 @@ final class FenceRequests {
       throw e.getCause() instanceof KeeperException failure
           ? notApplied(failure.code())
           : unavailable("ZooKeeper did not respond in time");
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw unavailable("the thread was interrupted");
     }
@@ -188,7 +188,7 @@ final class FenceRequests {
     requireFit(operations);
     if (!session().getState().isConnected()) {
       // A write that is queued while connecting would fail with an unknown outcome.
-      var _ = read(operations.get(0).getPath(), deadline);
+      var _ = read(operations.getFirst().getPath(), deadline);
       if (deadline.hasPassed()) {
         throw unavailable("connecting took too long");
       }
@@ -197,15 +197,15 @@ final class FenceRequests {
     session()
         .multi(
             operations,
-            (code, at, context, results) ->
+            (code, _, _, results) ->
                 sent.complete(new MultiReply(code(code), results == null ? List.of() : results)),
             null);
     MultiReply reply;
     try {
       reply = deadline.await(sent);
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       throw unknown("ZooKeeper did not respond in time");
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw unknown("the thread was interrupted");
     }

@@ -87,7 +87,7 @@ final class ZooKeeperFenceTest extends CompareAndSetFenceChecks {
   @Test
   void aFailedOperationIsNotStaleness() throws Exception {
     fence.claim(TestClaims.of(1));
-    Op write = scope.effect("partial").get(0);
+    Op write = scope.effect("partial").getFirst();
     assertThatThrownBy(() -> fence.multi(writer(1), List.of(write, Op.check(scope.data, 9))))
         .isInstanceOf(KeeperException.BadVersionException.class)
         .hasMessageContaining(scope.data);
@@ -116,7 +116,8 @@ final class ZooKeeperFenceTest extends CompareAndSetFenceChecks {
   @Test
   void rejectsEverythingOnceTheMarkerIsDeleted() throws Exception {
     fence.claim(TestClaims.of(1));
-    scope.client.delete(scope.path + "/" + scope.client.getChildren(scope.path, false).get(0), -1);
+    scope.client.delete(
+        scope.path + "/" + scope.client.getChildren(scope.path, false).getFirst(), -1);
     assertThatThrownBy(() -> scope.write(TestClaims.of(1), "x"))
         .isInstanceOf(RejectedException.class);
     assertThatThrownBy(() -> fence.claim(TestClaims.of(2)))

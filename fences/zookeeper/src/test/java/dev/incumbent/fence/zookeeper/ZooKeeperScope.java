@@ -59,7 +59,7 @@ final class ZooKeeperScope extends ProxiedFenceScope {
   }
 
   private static ZooKeeper connect(int port) throws IOException {
-    ZooKeeper session = new ZooKeeper("127.0.0.1:" + port, SESSION_MILLIS, event -> {});
+    ZooKeeper session = new ZooKeeper("127.0.0.1:" + port, SESSION_MILLIS, _ -> {});
     Await.until(() -> session.getState().isConnected());
     return session;
   }
@@ -133,7 +133,7 @@ final class ZooKeeperScope extends ProxiedFenceScope {
         proxied.get().close();
       }
       client.close();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     proxy.close();

@@ -197,7 +197,7 @@ public final class BenchCommand implements Callable<Integer> {
       Benchmarks.requireVariantSupport(benchmark, "--against '" + text + "'");
       IncumbentVariant variant = IncumbentVariant.parse(text);
       // The class data archive fits only this build, and would give it an advantage.
-      variant.jar().ifPresent(jar -> System.clearProperty("incumbent.archive"));
+      variant.jar().ifPresent(_ -> System.clearProperty("incumbent.archive"));
       systems.add(variant);
     }
     List<String> peers = against.stream().filter(it -> !IncumbentVariant.isVariant(it)).toList();

@@ -232,7 +232,7 @@ public final class FaultsCommand implements Callable<Integer> {
     try {
       Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
       return file;
-    } catch (IOException e) {
+    } catch (IOException _) {
       throw CommandFailedException.badInput(
           "cannot write --history '" + file + "': expected a writable file");
     }

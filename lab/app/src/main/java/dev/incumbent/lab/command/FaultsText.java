@@ -64,13 +64,13 @@ final class FaultsText {
 
   private static Map<String, List<FaultsReport.Happened>> byKind(FaultsReport report) {
     Map<String, List<FaultsReport.Happened>> byKind = new TreeMap<>();
-    report.faults().forEach(f -> byKind.computeIfAbsent(f.kind(), k -> new ArrayList<>()).add(f));
+    report.faults().forEach(f -> byKind.computeIfAbsent(f.kind(), _ -> new ArrayList<>()).add(f));
     return byKind;
   }
 
   /** Prints how often a kind of fault was injected, and the evidence for the last one. */
   private static void appendKind(StringBuilder text, String kind, List<FaultsReport.Happened> all) {
-    FaultsReport.Happened last = all.get(all.size() - 1);
+    FaultsReport.Happened last = all.getLast();
     long slowest = all.stream().mapToLong(FaultsReport.Happened::backMillis).max().orElse(0);
     text.append(
         String.format(

@@ -170,7 +170,7 @@ final class Demo {
           }
           return new TreeMap<>();
         });
-    PhaseResult last = results.get(results.size() - 1);
+    PhaseResult last = results.getLast();
     if (!storesRead[0]) {
       throw new CommandFailedException(
           ExitCode.FAILED,

@@ -144,7 +144,7 @@ final class DemoCandidate implements LeaderTask {
             return System.nanoTime();
           });
       reports.workReturned(process, election, token, returned);
-    } catch (LeadershipLostException e) {
+    } catch (LeadershipLostException _) {
       reports.print("idle " + token);
     } catch (Exception e) {
       throw new IllegalStateException("the demo's work failed", e);
@@ -179,7 +179,7 @@ final class DemoCandidate implements LeaderTask {
           reports.print("held " + leadership.token());
           try {
             String _ = resumeSignals.take();
-          } catch (InterruptedException e) {
+          } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
           }
         });

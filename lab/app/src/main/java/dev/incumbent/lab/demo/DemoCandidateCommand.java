@@ -91,7 +91,7 @@ public final class DemoCandidateCommand implements Runnable {
         });
     try {
       candidate.run(coordinator, new CandidateName(name));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     coordinator.close();

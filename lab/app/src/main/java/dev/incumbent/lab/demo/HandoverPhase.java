@@ -123,7 +123,7 @@ final class HandoverPhase implements Phase {
           RetriedRequest.await(() ->
               cluster.coordinator().elections().requestHandover(DemoCluster.ELECTION, successor));
       return true;
-    } catch (CompletionException e) {
+    } catch (CompletionException _) {
       return false;
     }
   }

@@ -47,13 +47,13 @@ final class JobPhase implements Phase {
         replicas.add(replica);
         await(cluster, name + " to start", List.of(replica), DemoJobReplica.READY);
       }
-      replicas.get(0).child().say("run");
+      replicas.getFirst().child().say("run");
       JobProcess runner = await(cluster, "the run to start", replicas, DemoJobReplica.INSERTED);
       long killedNanos = runner.child().crash();
       replicas.remove(runner);
       narrator.print("killed " + runner.child().name() + " after it had inserted the invoice");
 
-      replicas.get(0).child().say("go");
+      replicas.getFirst().child().say("go");
       JobProcess other = await(cluster, "the run to succeed", replicas, DemoJobReplica.SUCCEEDED);
       Figure completed = Figure.millis(System.nanoTime() - killedNanos);
       narrator.print(

@@ -51,7 +51,7 @@ final class Narrator implements AutoCloseable {
           print("… waiting for " + awaited + (seconds > 0 ? " (" + seconds + " s)" : ""));
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -95,7 +95,7 @@ final class PausePhase implements Phase {
                   () ->
                       candidate.find(CandidateProcess.event("held", leader.token())).isPresent()
                           ? Optional.of(true)
-                          : Optional.of(false).filter(lost -> !leader.isCurrent()));
+                          : Optional.of(false).filter(_ -> !leader.isCurrent()));
       if (held) {
         return leader;
       }

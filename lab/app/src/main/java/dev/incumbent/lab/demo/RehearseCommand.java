@@ -38,7 +38,7 @@ public final class RehearseCommand implements Runnable {
       rehearse(directory.path(), ports);
     } catch (SQLException e) {
       throw new IllegalStateException("the database operation failed", e);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -32,7 +32,7 @@ final class Conclusions {
   }
 
   private Conclusion staleWrites() {
-    List<Algorithm> played = where(false, FailureMode.PAUSE, findings -> true);
+    List<Algorithm> played = where(false, FailureMode.PAUSE, _ -> true);
     List<Algorithm> harmed = where(false, FailureMode.PAUSE, it -> it.staleAccepted() > 0);
     List<Findings> fenced =
         matrix.entrySet().stream()
@@ -72,8 +72,8 @@ final class Conclusions {
             + sentence("Two nodes led at once with %s.", split, this::titleAndOverlap)
             + sentence("At most one node led with %s.", single, Conclusions::title)
             + slowClock(single),
-        cells.get(cells.size() - 1),
-        cells.get(0));
+        cells.getLast(),
+        cells.getFirst());
   }
 
   private String titleAndOverlap(Algorithm algorithm) {
@@ -94,7 +94,7 @@ final class Conclusions {
     }
     String subject =
         single.size() == 1
-            ? title(single.get(0))
+            ? title(single.getFirst())
             : "%s of these %s".formatted(affected, single.size());
     return " This relies on the leader's clock: when it ran 40%% slow, %s had two leaders."
         .formatted(subject);
@@ -133,7 +133,7 @@ final class Conclusions {
 
   /** The algorithm whose run is shown: the preferred one, unless only others have the outcome. */
   private static Algorithm example(List<Algorithm> affected, Algorithm preferred) {
-    return affected.isEmpty() || affected.contains(preferred) ? preferred : affected.get(0);
+    return affected.isEmpty() || affected.contains(preferred) ? preferred : affected.getFirst();
   }
 
   /** A sentence that lists the algorithms, after a space, or nothing if there are none. */

@@ -121,7 +121,7 @@ final class ElectionMarks {
   }
 
   private static boolean hasRoom(List<Event> burst, List<Event> all) {
-    long atMillis = burst.get(0).atMillis();
+    long atMillis = burst.getFirst().atMillis();
     return all.stream().filter(it -> Math.abs(it.atMillis() - atMillis) < COUNT_MILLIS).count()
         == burst.size();
   }

@@ -89,7 +89,7 @@ final class Explanation {
     }
     List<Campaign> rivals =
         campaigns.stream().filter(it -> it.start().node() != elected.node()).toList();
-    String opening = ". The first timeout started the election" + at(campaigns.get(0).start());
+    String opening = ". The first timeout started the election" + at(campaigns.getFirst().start());
     if (rivals.isEmpty()) {
       return opening + ", and no other node campaigned";
     }

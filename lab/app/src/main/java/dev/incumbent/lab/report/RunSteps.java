@@ -61,7 +61,7 @@ final class RunSteps {
 
   /** Describes only the first of a series of writes. */
   private static @Nullable String first(Event event, List<Event> series, String what) {
-    if (series.isEmpty() || !series.get(0).equals(event)) {
+    if (series.isEmpty() || !series.getFirst().equals(event)) {
       return null;
     }
     long writes = series.stream().mapToLong(Event::write).distinct().count();

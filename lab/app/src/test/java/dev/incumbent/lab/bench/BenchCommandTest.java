@@ -53,7 +53,7 @@ class BenchCommandTest {
   @Test
   void reportsWhichSystemCouldNotBeMeasuredAndWhy() {
     List<ComparedSystem> systems = List.of(new FakeSystem("etcd"));
-    try (Comparison comparison = new Comparison(progress -> {})) {
+    try (Comparison comparison = new Comparison(_ -> {})) {
       assertThatThrownBy(() -> comparison.run(Benchmarks.RESTART, systems, 1))
           .isInstanceOfSatisfying(
               CommandFailedException.class,
@@ -81,7 +81,7 @@ class BenchCommandTest {
   @Test
   void estimateIncludesThePeersLeases() {
     List<ComparedSystem> etcd = List.of(new EtcdSystem(Path.of(""), "etcd", 60, List.of()));
-    try (Comparison comparison = new Comparison(progress -> {})) {
+    try (Comparison comparison = new Comparison(_ -> {})) {
       assertThat(TimeEstimate.text(comparison.estimateMillis(Benchmarks.CRASH, etcd, 15)))
           .isEqualTo("on an idle machine, this takes about 19 minutes");
       assertThat(TimeEstimate.text(comparison.estimateMillis(Benchmarks.HANDOVER, etcd, 100)))

@@ -36,7 +36,7 @@ class ExternalKillsTest {
       ChildProcess external = waiting(children, "surprised");
       expected.signal("KILL");
       ProcessHandle.of(external.pid()).ifPresent(ProcessHandle::destroyForcibly);
-      expected.onEnd().thenCombine(external.onEnd(), (a, b) -> true).orTimeout(60, SECONDS).join();
+      expected.onEnd().thenCombine(external.onEnd(), (_, _) -> true).orTimeout(60, SECONDS).join();
 
       assertThat(externalKills.awaitAny(TIMEOUT)).isTrue();
       assertThat(started).containsExactly(expected, external);
@@ -73,6 +73,6 @@ class ExternalKillsTest {
         name,
         List.of(),
         List.of("dev.incumbent.cli.Main", "wait", "nothing", "--timeout", "1m"),
-        line -> {});
+        _ -> {});
   }
 }

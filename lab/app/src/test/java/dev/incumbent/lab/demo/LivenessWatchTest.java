@@ -61,7 +61,7 @@ class LivenessWatchTest {
     try (ChildProcesses children = new ChildProcesses(directory);
         Narrator narrator = narrator()) {
       for (int i = 0; i < processes; i++) {
-        var unused = children.start(program, "program-" + i, line -> {});
+        var _ = children.start(program, "program-" + i, _ -> {});
       }
       LivenessWatch watch =
           new LivenessWatch(children, new ExternalKills(), narrator, TIMEOUT, busyTimeout);

@@ -78,7 +78,7 @@ class ClientJobFaultsTest {
     replicas = List.of(new Replica("first", command), new Replica("second", command));
     awaitCommits();
 
-    Replica victim = replicas.get(0);
+    Replica victim = replicas.getFirst();
     for (int i = 0; i < FAULTS.size(); i++) {
       victim = holdAt(POINTS.get((i + client.ordinal()) % POINTS.size()));
       FAULTS.get(i).inject().accept(victim);
@@ -93,8 +93,10 @@ class ClientJobFaultsTest {
     List<Long> ticks = ticks();
     assertThat(ticks)
         .isEqualTo(
-            Stream.iterate(ticks.get(0), it -> it + PERIOD_MILLIS).limit(ticks.size()).toList());
-    assertThat(column("SELECT max(position) - count(*) FROM tick").get(0))
+            Stream.iterate(ticks.getFirst(), it -> it + PERIOD_MILLIS)
+                .limit(ticks.size())
+                .toList());
+    assertThat(column("SELECT max(position) - count(*) FROM tick").getFirst())
         .as("writes that the faults rolled back")
         .isGreaterThanOrEqualTo(2);
     assertThat(
@@ -173,7 +175,7 @@ class ClientJobFaultsTest {
           List.of("PGUSER=postgres", "PGDATABASE=postgres", "INCUMBENT_AGENT=" + agent.url()));
       all.addAll(command);
       all.add(name);
-      app = children.start(all, name, line -> {});
+      app = children.start(all, name, _ -> {});
     }
   }
 }

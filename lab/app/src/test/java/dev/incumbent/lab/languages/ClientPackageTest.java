@@ -126,7 +126,7 @@ class ClientPackageTest {
     String program =
         ClientPackage.GO
             .compile(project, Files.readString(PROGRAMS.resolve("terminated.go")))
-            .get(0);
+            .getFirst();
     String login = MysqlServer.USER + ":" + MysqlServer.PASSWORD;
     Map<String, String> sources =
         Map.of(

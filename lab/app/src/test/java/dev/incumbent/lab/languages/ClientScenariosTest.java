@@ -386,7 +386,7 @@ class ClientScenariosTest {
       command.add("TTL=" + site.ttl);
       command.addAll(COMMANDS.get(language));
       command.addAll(List.of(job, behaviour, Integer.toString(timeout)));
-      process = children.start(command, job + "-" + STARTS.incrementAndGet(), line -> {});
+      process = children.start(command, job + "-" + STARTS.incrementAndGet(), _ -> {});
     }
 
     void request() {

@@ -89,7 +89,7 @@ final class ManualShell {
 
   ChildProcess start(String command) {
     String script = "cd \"$0\"; . ./variables; exec " + command;
-    return children.start(List.of("sh", "-ec", script, project.toString()), "shell", line -> {});
+    return children.start(List.of("sh", "-ec", script, project.toString()), "shell", _ -> {});
   }
 
   void restartAgent() {

@@ -92,7 +92,7 @@ final class Host implements AutoCloseable {
   String read(String path) {
     try {
       return Files.readString(file(path));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return "";
     }
   }

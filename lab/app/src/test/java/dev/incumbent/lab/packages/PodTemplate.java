@@ -28,7 +28,7 @@ final class PodTemplate {
       objects.put(text(object, "kind"), object);
     }
     pod = at(objects, "StatefulSet.spec.template.spec");
-    container = list(pod, "containers").get(0);
+    container = list(pod, "containers").getFirst();
   }
 
   /**
@@ -78,7 +78,7 @@ final class PodTemplate {
                 text(pod, "securityContext.runAsUser"),
                 text(pod, "securityContext.runAsGroup"),
                 environment,
-                instructions("ENTRYPOINT").get(0).replaceAll("[\\[\\],]", " "),
+                instructions("ENTRYPOINT").getFirst().replaceAll("[\\[\\],]", " "),
                 list(container, "args").stream()
                     .map(String::valueOf)
                     .collect(Collectors.joining(" "))));

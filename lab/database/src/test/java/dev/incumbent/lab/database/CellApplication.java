@@ -94,7 +94,7 @@ public final class CellApplication implements ThrowingConsumer<String> {
         cell.driver() == Driver.POSTGRESQL
             ? "SELECT 1, COALESCE(cipher, '') FROM pg_stat_ssl WHERE pid = pg_backend_pid()"
             : "SHOW SESSION STATUS LIKE 'Ssl_cipher'";
-    boolean encrypted = jdbc.queryForObject(cipher, (row, number) -> !row.getString(2).isEmpty());
+    boolean encrypted = jdbc.queryForObject(cipher, (row, _) -> !row.getString(2).isEmpty());
     assertThat(encrypted).as("the connection uses TLS").isEqualTo(cell.tls());
     jdbc.execute("CREATE TABLE entry (token BIGINT)");
     database.create();
@@ -113,7 +113,7 @@ public final class CellApplication implements ThrowingConsumer<String> {
     var transactions = new TransactionTemplate(new DataSourceTransactionManager(database));
     while (!leadership.stopSignal().await(PERIOD)) {
       try {
-        transactions.executeWithoutResult(status -> writeAndHold(leadership));
+        transactions.executeWithoutResult(_ -> writeAndHold(leadership));
         commits.incrementAndGet();
       } catch (StaleTokenException e) {
         throw e;

@@ -44,7 +44,7 @@ final class CellGroup implements AutoCloseable {
     /** Without its address, it cannot disturb the others. */
     void stop() {
       address.close();
-      var unused = send("stop");
+      var _ = send("stop");
     }
   }
 
@@ -83,7 +83,7 @@ final class CellGroup implements AutoCloseable {
       } catch (ExecutionException e) {
         e.getCause().printStackTrace();
         fail(cell, what + e.getCause());
-      } catch (TimeoutException e) {
+      } catch (TimeoutException _) {
         fail(
             cell,
             what + "not within " + ANSWER_WITHIN.toSeconds() + " s; see " + dumpThreads(cell));

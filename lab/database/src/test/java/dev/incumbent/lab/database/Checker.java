@@ -67,7 +67,7 @@ final class Checker {
               .filter(it -> it.instant() <= instant && instant <= it.lastInstant())
               .toList();
       int writes = Collections.frequency(written, instant);
-      if (records.size() != 1 || !allows(records.get(0), writes, instant == span.getMax())) {
+      if (records.size() != 1 || !allows(records.getFirst(), writes, instant == span.getMax())) {
         violations.add(
             "%s: %s has %d writes for %s, and the records %s"
                 .formatted(
@@ -97,7 +97,7 @@ final class Checker {
 
   /** L-6, at the last sample: work that has stalled for too long is reported. */
   static List<String> silence(List<Entry> committed, List<Sample> samples) {
-    long now = samples.get(samples.size() - 1).atMillis();
+    long now = samples.getLast().atMillis();
     List<Sample> recent =
         samples.stream().filter(it -> now - it.atMillis() <= REPORT_VALID_MILLIS).toList();
     Map<String, Entry> latest = new TreeMap<>();

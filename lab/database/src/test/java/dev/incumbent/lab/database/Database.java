@@ -157,7 +157,7 @@ abstract class Database {
     Process process = builder.start();
     String errors = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.waitFor() != 0) {
-      throw new IllegalStateException(builder.command().get(0) + " failed: " + errors);
+      throw new IllegalStateException(builder.command().getFirst() + " failed: " + errors);
     }
   }
 }

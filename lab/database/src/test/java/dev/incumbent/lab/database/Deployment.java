@@ -155,7 +155,7 @@ final class Deployment implements AutoCloseable {
               log.println(line);
               monitor.accept(name, line);
             });
-    var unused = process.onSilence().thenRun(log::close);
+    var _ = process.onSilence().thenRun(log::close);
     processes.add(process);
     return process;
   }
@@ -192,13 +192,13 @@ final class Deployment implements AutoCloseable {
     String name =
         monitor.started().stream()
             .filter(it -> it.work().equals(work))
-            .reduce((earlier, later) -> later)
+            .reduce((_, later) -> later)
             .orElseThrow()
             .replica();
     return replicas.stream()
         .filter(it -> it.process().name().equals(name))
         .findAny()
-        .orElse(replicas.get(0));
+        .orElse(replicas.getFirst());
   }
 
   Postgres postgres() {

@@ -124,6 +124,6 @@ class FullDiskTest {
   }
 
   private static long kills(JdbcTemplate jdbc) {
-    return jdbc.query("SHOW GLOBAL STATUS LIKE 'Com_kill'", (row, n) -> row.getLong(2)).get(0);
+    return jdbc.query("SHOW GLOBAL STATUS LIKE 'Com_kill'", (row, _) -> row.getLong(2)).getFirst();
   }
 }

@@ -160,7 +160,7 @@ final class Monitor {
       try (InputStream body = http.getInputStream()) {
         return new String(body.readAllBytes(), StandardCharsets.UTF_8);
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // As Prometheus records a failed scrape.
       return "up 0";
     }

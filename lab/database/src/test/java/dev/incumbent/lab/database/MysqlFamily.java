@@ -197,7 +197,7 @@ abstract class MysqlFamily extends Database {
   /** The old primary becomes a replica of the new one. */
   @Override
   void switchOver() throws Exception {
-    awaitApplied(query(writtenQuery()).get(0));
+    awaitApplied(query(writtenQuery()).getFirst());
     failOver();
     setSynchronous(former, false);
     keepPosition(former);
@@ -219,7 +219,7 @@ abstract class MysqlFamily extends Database {
       execute(standby, "STOP REPLICA", "START REPLICA");
     }
     execute(standby, "SET GLOBAL sync_binlog = 0, GLOBAL innodb_flush_log_at_trx_commit = 2");
-    awaitApplied(query(writtenQuery()).get(0));
+    awaitApplied(query(writtenQuery()).getFirst());
     execute(standby, "SET GLOBAL sync_binlog = 1, GLOBAL innodb_flush_log_at_trx_commit = 1");
     setSynchronous(primary, true);
     // A semi-synchronous commit proves that the replica has received all earlier ones.

@@ -69,9 +69,9 @@ final class ShopControl {
       try (Connection connection = pool.getConnection()) {
         end.await();
         Database.execute(connection, "SELECT 1");
-      } catch (SQLException e) {
+      } catch (SQLException _) {
         // The request has failed, and the next one arrives.
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         return;
       }
     }

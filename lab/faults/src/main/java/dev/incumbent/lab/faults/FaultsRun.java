@@ -121,7 +121,7 @@ public final class FaultsRun {
   private void injectFaults(LabCluster cluster, RunRecorder recorder, List<String> kinds)
       throws InterruptedException {
     Recovery recovery = new Recovery(recorder, config.ttl());
-    Optional<Fault.Tolerance> tolerance = FaultKinds.of(kinds.get(0)).tolerance();
+    Optional<Fault.Tolerance> tolerance = FaultKinds.of(kinds.getFirst()).tolerance();
     if (tolerance.isPresent()) {
       recovery.awaitSettled();
     }
@@ -136,7 +136,8 @@ public final class FaultsRun {
     }
     if (tolerance.isPresent()) {
       reportGaps(
-          recorder, recovery.sustain(kinds.get(0), tolerance.get(), cluster.workingElections()));
+          recorder,
+          recovery.sustain(kinds.getFirst(), tolerance.get(), cluster.workingElections()));
     } else {
       Thread.sleep(MIN_FAULT_DURATION.toMillis() + random.nextInt(FAULT_JITTER_MILLIS));
     }

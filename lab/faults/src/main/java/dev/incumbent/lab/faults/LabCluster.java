@@ -94,7 +94,7 @@ public final class LabCluster {
       throws InterruptedException {
     LabProcess process =
         new LabProcess(
-            lab.host("w"), directory, name -> classPaths.correct().command(arguments), recorder);
+            lab.host("w"), directory, _ -> classPaths.correct().command(arguments), recorder);
     witness = Optional.of(process);
     process.awaitReady();
   }
@@ -190,7 +190,7 @@ public final class LabCluster {
   /** Starts a fault's helper process on a host, and discards its stdout. */
   public ChildProcess startHelper(Host host, List<String> command) {
     Path log = directory.resolve(host.name() + ".helper.log");
-    return host.start(command, Map.of(), log, line -> {});
+    return host.start(command, Map.of(), log, _ -> {});
   }
 
   /** Returns the total time that the nodes' threads have waited for a CPU. */
@@ -302,6 +302,6 @@ public final class LabCluster {
     return candidates.stream()
         .filter(c -> c.incarnationName().equals(process))
         .findFirst()
-        .orElse(candidates.get(0));
+        .orElse(candidates.getFirst());
   }
 }

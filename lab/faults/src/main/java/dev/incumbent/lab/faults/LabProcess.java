@@ -97,7 +97,7 @@ public final class LabProcess {
       while (self[0] == null) {
         try {
           self.wait();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           Thread.currentThread().interrupt();
           return;
         }

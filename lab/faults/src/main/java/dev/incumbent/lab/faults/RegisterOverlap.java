@@ -20,7 +20,7 @@ final class RegisterOverlap {
     Map<String, List<RegisterUse>> byRegister = new TreeMap<>();
     for (RegisterUse operation : operations) {
       if (operation.outcome() != Outcome.UNKNOWN) {
-        byRegister.computeIfAbsent(operation.register(), r -> new ArrayList<>()).add(operation);
+        byRegister.computeIfAbsent(operation.register(), _ -> new ArrayList<>()).add(operation);
       }
     }
     long returned = byRegister.values().stream().mapToLong(List::size).sum();

@@ -111,7 +111,7 @@ final class RunCandidates {
       String text = Files.exists(log) ? Files.readString(log, StandardCharsets.US_ASCII) : "";
       for (String line : text.substring(0, text.lastIndexOf('\n') + 1).lines().toList()) {
         String[] fields = line.split(" ", 3);
-        Span span = spans.computeIfAbsent(Long.parseLong(fields[0]), t -> new Span());
+        Span span = spans.computeIfAbsent(Long.parseLong(fields[0]), _ -> new Span());
         long nanos = Long.parseLong(fields[2]);
         span.firstNanos = Math.min(span.firstNanos, nanos);
         span.lastNanos = Math.max(span.lastNanos, nanos);

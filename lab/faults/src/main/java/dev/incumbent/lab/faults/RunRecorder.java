@@ -236,7 +236,7 @@ final class RunRecorder implements AutoCloseable {
       OpenCall call = open.get(key);
       if (call != null && call.process().equals(process)) {
         open.remove(key);
-        if (call.fields().get(0).equals("call")) {
+        if (call.fields().getFirst().equals("call")) {
           write(call, HistoryEvent.Outcome.UNKNOWN, "-", Long.MAX_VALUE);
         }
       }

@@ -21,7 +21,7 @@ class RunCandidatesTest {
     RunCandidates commands = new RunCandidates(directory, TTL);
     write(commands, "r1.1", "7 100 50\n7 101 40\n7 101 90\n9 102 120\n9 102 1");
 
-    assertThat(commands.all(p -> true))
+    assertThat(commands.all(_ -> true))
         .containsExactly(ran("r1.1", 7, true, 40, 90), ran("r1.1", 9, true, 120, 120));
     assertThat(commands.lastHeartbeatNanos("r1.1")).isEqualTo(120);
   }
@@ -29,9 +29,9 @@ class RunCandidatesTest {
   @Test
   void aCandidateThatNeverLedRanNothing() {
     RunCandidates commands = new RunCandidates(directory, TTL);
-    List<String> unused = commands.arguments("incumbent://n1:1", "r1", "r1.1");
+    List<String> _ = commands.arguments("incumbent://n1:1", "r1", "r1.1");
 
-    assertThat(commands.all(p -> true)).isEmpty();
+    assertThat(commands.all(_ -> true)).isEmpty();
     assertThat(commands.lastHeartbeatNanos("r1.1")).isZero();
   }
 
@@ -49,7 +49,7 @@ class RunCandidatesTest {
   private static void write(RunCandidates commands, String incarnation, String lines)
       throws IOException {
     List<String> arguments = commands.arguments("incumbent://n1:1", "r1", incarnation);
-    Files.writeString(Path.of(arguments.get(arguments.size() - 1)), lines);
+    Files.writeString(Path.of(arguments.getLast()), lines);
   }
 
   private static HistoryEvent ran(

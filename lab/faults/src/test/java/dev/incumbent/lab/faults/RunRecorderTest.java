@@ -144,6 +144,6 @@ class RunRecorderTest {
     RunRecorder recorder = new RunRecorder(directory.resolve("history"));
     List.of(lines).forEach(line -> recorder.receive("c1.1", line));
     recorder.close();
-    return type.cast(recorder.events().get(0));
+    return type.cast(recorder.events().getFirst());
   }
 }

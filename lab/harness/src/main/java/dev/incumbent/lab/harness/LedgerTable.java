@@ -37,7 +37,7 @@ public final class LedgerTable {
             Proxy.newProxyInstance(
                 LedgerTable.class.getClassLoader(),
                 new Class<?>[] {DataSource.class},
-                (proxy, method, arguments) -> {
+                (_, method, _) -> {
                   if (!method.getName().equals("getConnection")) {
                     throw new UnsupportedOperationException(method.getName());
                   }

@@ -48,12 +48,12 @@ final class LockArrivals {
         () -> {
           try {
             call(WAIT.multipliedBy(5));
-          } catch (Exception e) {
+          } catch (Exception _) {
             return; // A system may still be failing after an overload.
           }
           completed.addAndGet(isNowBetween(fromNanos, endNanos) ? 1 : 0);
         };
-    var _ = BusyClients.run(threads, WAIT.toMillis() + millis, it -> work);
+    var _ = BusyClients.run(threads, WAIT.toMillis() + millis, _ -> work);
     return "did " + completed + " " + (endNanos - fromNanos);
   }
 
@@ -67,10 +67,7 @@ final class LockArrivals {
     long fromNanos = System.nanoTime() + 2 * WAIT.toNanos();
     long endNanos = fromNanos + MEASURED_SECONDS * SECOND;
     AtomicLong completed = new AtomicLong();
-    arrive(
-        rate,
-        endNanos,
-        arrivedNanos -> completed.addAndGet(isNowBetween(fromNanos, endNanos) ? 1 : 0));
+    arrive(rate, endNanos, _ -> completed.addAndGet(isNowBetween(fromNanos, endNanos) ? 1 : 0));
     return "did " + completed + " " + (endNanos - fromNanos);
   }
 

@@ -101,9 +101,9 @@ public final class LockWorkload {
     long trips = CountingSockets.requests();
     CompletableFuture<String> timedOut =
         CompletableFuture.supplyAsync(
-            () -> BusyClients.run(waiters, millis, it -> this::timeOut),
+            () -> BusyClients.run(waiters, millis, _ -> this::timeOut),
             it -> new Thread(it).start());
-    String did = BusyClients.run(threads, millis, it -> () -> once(command[0], keys));
+    String did = BusyClients.run(threads, millis, _ -> () -> once(command[0], keys));
     String timeouts = timedOut.join().split(" ", -1)[1];
     return "%s %d %d %d %d %s"
         .formatted(
@@ -118,7 +118,7 @@ public final class LockWorkload {
   private void timeOut() throws Exception {
     try {
       lock.hold(HELD_KEY, true, SHORT_WAIT, () -> {});
-    } catch (TimeoutException expected) {
+    } catch (TimeoutException _) {
       return;
     }
     throw new IllegalStateException("acquired a key that another process holds");

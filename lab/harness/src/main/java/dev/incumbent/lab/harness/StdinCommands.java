@@ -51,7 +51,7 @@ public final class StdinCommands {
             () -> {
               try {
                 read(in, worker);
-              } catch (InterruptedException e) {
+              } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
               } catch (IOException e) {
                 throw new UncheckedIOException("cannot read orders", e);

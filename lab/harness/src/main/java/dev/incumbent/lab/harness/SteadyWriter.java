@@ -53,7 +53,7 @@ public final class SteadyWriter {
           Thread.sleep(PAUSE_MILLIS);
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -67,7 +67,7 @@ public final class SteadyWriter {
       return true;
     } catch (InterruptedException | IllegalStateException e) {
       throw e;
-    } catch (Exception e) {
+    } catch (Exception _) {
       return false;
     }
   }

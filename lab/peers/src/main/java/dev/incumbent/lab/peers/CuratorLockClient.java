@@ -28,8 +28,7 @@ public final class CuratorLockClient {
               .mapToObj(key -> new InterProcessMutex(client, "/locks/" + key))
               .toList();
       new LockWorkload(
-              PeerPool.of(arguments[0]),
-              (key, updates, wait, body) -> hold(mutexes.get(key), wait, body))
+              PeerPool.of(arguments[0]), (key, _, wait, body) -> hold(mutexes.get(key), wait, body))
           .serve();
     }
   }

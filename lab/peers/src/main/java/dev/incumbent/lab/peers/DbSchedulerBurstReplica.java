@@ -41,7 +41,7 @@ public final class DbSchedulerBurstReplica {
 
   private static RecurringTask<Void> task(DataSource pool, BurstWorkload.BurstJob job) {
     return Tasks.recurring(job.name(), Schedules.cron(job.cron(), ZoneOffset.UTC))
-        .execute((instance, context) -> {
+        .execute((_, _) -> {
           try (Connection connection = pool.getConnection()) {
             job.run(connection);
           } catch (SQLException e) {

@@ -39,7 +39,7 @@ public final class DbSchedulerReplica {
   /** A revived run has the time of its revival, so the instant is derived from that time. */
   private static RecurringTask<Void> task(DataSource pool, JobWorkload.Job job) {
     return Tasks.recurring(job.name(), Schedules.cron(job.cron(), ZoneOffset.UTC))
-        .execute((instance, context) ->
+        .execute((_, context) ->
             JobWorkload.run(pool, job, job.instantAt(context.getExecution().executionTime)));
   }
 }

@@ -90,7 +90,7 @@ final class EtcdMass implements MassCommands.Campaign {
   private CompletableFuture<Void> attempt(String election) throws InterruptedException {
     window.acquire();
     return commit(election)
-        .whenComplete((result, failure) -> window.release())
+        .whenComplete((_, _) -> window.release())
         .thenAccept(result -> onResult(election, result));
   }
 
@@ -126,8 +126,8 @@ final class EtcdMass implements MassCommands.Campaign {
       deletions.add(
           store
               .delete(bytes(entry.getKey()))
-              .whenComplete((result, failure) -> window.release())
-              .thenAccept(deleted -> reporter.released(entry.getKey(), entry.getValue())));
+              .whenComplete((_, _) -> window.release())
+              .thenAccept(_ -> reporter.released(entry.getKey(), entry.getValue())));
     }
     deletions.forEach(CompletableFuture::join);
   }

@@ -81,7 +81,7 @@ final class PeerCommands {
     Optional<IntFunction<BusyClients.Work>> work;
     long token;
     synchronized (lock) {
-      work = write.filter(w -> believesItLeads);
+      work = write.filter(_ -> believesItLeads);
       token = lastToken;
     }
     long startNanos = System.nanoTime();
@@ -90,9 +90,9 @@ final class PeerCommands {
       try {
         work.get().apply(0).once();
         outcome = "OK";
-      } catch (CancellationException e) {
+      } catch (CancellationException _) {
         outcome = "IDLE";
-      } catch (Exception e) {
+      } catch (Exception _) {
         outcome = "FAILED";
       }
     }

@@ -26,8 +26,7 @@ public final class RegistryLockClient {
     JdbcLockRegistry registry = new JdbcLockRegistry(repository);
     new LockWorkload(
             pool,
-            (key, updates, wait, body) ->
-                registry.executeLocked(Integer.toString(key), wait, body::once))
+            (key, _, wait, body) -> registry.executeLocked(Integer.toString(key), wait, body::once))
         .serve();
   }
 }

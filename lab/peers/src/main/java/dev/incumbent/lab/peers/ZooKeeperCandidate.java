@@ -89,7 +89,7 @@ final class ZooKeeperCandidate {
   private static void write(CuratorFramework client, String node) throws Exception {
     try {
       var _ = client.setData().forPath(node, VALUE);
-    } catch (KeeperException.NoNodeException e) {
+    } catch (KeeperException.NoNodeException _) {
       var _ = client.create().creatingParentsIfNeeded().forPath(node, VALUE);
     }
   }

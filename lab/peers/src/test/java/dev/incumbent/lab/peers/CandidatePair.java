@@ -83,7 +83,7 @@ final class CandidatePair implements AutoCloseable {
 
   /** Measures from SIGKILL of the leader until the standby leads. */
   long crash(long settleMillis) throws IOException, InterruptedException {
-    var unused = settle(settleMillis);
+    var _ = settle(settleMillis);
     return crash();
   }
 

@@ -113,7 +113,7 @@ record CoordinatorServer(Process process, int port, String url) implements AutoC
     Redirect output = Redirect.appendTo(log.toFile());
     Process process =
         new ProcessBuilder(command).redirectOutput(output).redirectError(output).start();
-    var unused = Readiness.await(process::isAlive, () -> Readiness.acceptsTcp(port), START_TIMEOUT);
+    var _ = Readiness.await(process::isAlive, () -> Readiness.acceptsTcp(port), START_TIMEOUT);
     return new CoordinatorServer(process, port, "zookeeper://127.0.0.1:" + port + "/incumbent");
   }
 

@@ -309,7 +309,7 @@ final class CoordinatorTimes {
   private static CandidatePair.Command consulLock(CoordinatorServer server) {
     String program = Optional.ofNullable(System.getenv("INCUMBENT_TEST_CONSUL")).orElse("consul");
     String address = "-http-addr=" + server.address();
-    return (election, name) ->
+    return (election, _) ->
         List.of(program, "lock", address, election, "echo elected; exec sleep 100000");
   }
 
@@ -412,7 +412,7 @@ final class CoordinatorTimes {
             run.once();
           }
         };
-    var unused = succeeds(system, all);
+    var _ = succeeds(system, all);
   }
 
   /** A failure is logged, and the completed runs are kept. */
@@ -422,7 +422,7 @@ final class CoordinatorTimes {
       return true;
     } catch (IOException | RuntimeException e) {
       System.err.println(system.coordinator() + ", " + system.mechanism() + ": " + e);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     return false;

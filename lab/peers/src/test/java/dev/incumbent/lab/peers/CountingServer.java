@@ -102,7 +102,7 @@ record CountingServer(String url, int port, Callable<Load> load, AutoCloseable s
     try (Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(sql)) {
-      var unused = row.next();
+      var _ = row.next();
       return new Load(row.getLong(1), row.getLong(2), row.getLong(3));
     }
   }

@@ -37,7 +37,7 @@ final class FencedCandidate {
       options = options.fastFailover();
     }
     for (int i = 0; i < elections; i++) {
-      var unused = incumbent.lead(args[2] + "-" + i, options, it -> lead(it, elections));
+      var _ = incumbent.lead(args[2] + "-" + i, options, it -> lead(it, elections));
     }
     for (int i = 0; i < elections; i++) {
       while (LEADING.get() == 0
@@ -54,7 +54,7 @@ final class FencedCandidate {
     return elections
         .find(new ElectionName(name), Freshness.LINEARIZABLE)
         .thenApply(read -> read.value().filter(it -> !it.view().queue().isEmpty()).isPresent())
-        .exceptionally(unavailable -> false)
+        .exceptionally(_ -> false)
         .join();
   }
 

@@ -32,7 +32,7 @@ record IdleIncumbent(Coordinator coordinator, String name) implements IdleReplic
           elected.run();
           leadership.stopSignal().await();
         };
-    var unused =
+    var _ =
         coordinator
             .campaign(config, task)
             .finished()

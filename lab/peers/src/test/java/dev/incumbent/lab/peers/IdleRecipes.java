@@ -26,10 +26,10 @@ final class IdleRecipes {
   private static IdleReplicas.Replica jetcd(String address, int seconds) throws Exception {
     Client client = Client.builder().endpoints("http://" + address).build();
     long lease = client.getLeaseClient().grant(seconds).get().getID();
-    var unusedStream = client.getLeaseClient().keepAlive(lease, Observers.observer(it -> {}));
+    var unusedStream = client.getLeaseClient().keepAlive(lease, Observers.observer(_ -> {}));
     return (election, elected) -> {
       ByteSequence name = ByteSequence.from(election, StandardCharsets.UTF_8);
-      var unused = client.getElectionClient().campaign(name, lease, name).thenRun(elected);
+      var _ = client.getElectionClient().campaign(name, lease, name).thenRun(elected);
     };
   }
 

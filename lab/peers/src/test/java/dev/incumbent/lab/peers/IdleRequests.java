@@ -136,7 +136,7 @@ final class IdleRequests {
     IdleSystem system = new IdleSystem(title, cost, server, command.apply(server), log);
     resources.add(system);
     systems.add(system);
-    long unused = system.join(1);
+    long _ = system.join(1);
   }
 
   private void countAll() throws Exception {
@@ -148,7 +148,7 @@ final class IdleRequests {
       for (int i = systems.size() - 1; i >= 0; i--) {
         IdleSystem system = systems.get(i);
         Cost cost = elections == MANY ? system.cost() : Cost.LOW;
-        long unused = system.join(elections);
+        long _ = system.join(elections);
         if (cost != Cost.LOW) {
           TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
         }
@@ -161,7 +161,7 @@ final class IdleRequests {
         }
       }
       for (Future<Boolean> count : counts) {
-        var unused = count.get();
+        var _ = count.get();
       }
     }
     System.out.println("| requests/min; writes/min; MB of log/day | 1 election | 100 |");

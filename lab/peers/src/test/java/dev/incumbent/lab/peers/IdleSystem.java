@@ -48,7 +48,7 @@ final class IdleSystem implements AutoCloseable {
     replicas.getOutputStream().flush();
     String line = output.readLine();
     if (line == null) {
-      throw new IOException("the replicas of '" + cells.get(0) + "' have exited");
+      throw new IOException("the replicas of '" + cells.getFirst() + "' have exited");
     }
     return Long.parseLong(line);
   }

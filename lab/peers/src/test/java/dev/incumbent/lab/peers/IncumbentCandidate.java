@@ -45,14 +45,13 @@ final class IncumbentCandidate implements LeaderTask {
     try (Coordinator coordinator = Coordinators.connect(args[0], client)) {
       for (int i = 1; args.length > 3 && i < Integer.parseInt(args[3]); i++) {
         ElectionName other = new ElectionName(args[2] + "-" + i);
-        var unused =
+        var _ =
             coordinator.campaign(
                 CampaignConfig.of(other, new CandidateName(args[1])).build(),
                 leadership -> leadership.stopSignal().await());
       }
       while (candidate.keepRunning) {
-        var unused =
-            coordinator.campaign(campaign, candidate).finished().toCompletableFuture().join();
+        var _ = coordinator.campaign(campaign, candidate).finished().toCompletableFuture().join();
       }
     }
   }
@@ -60,9 +59,8 @@ final class IncumbentCandidate implements LeaderTask {
   @Override
   public void lead(Leadership leadership) throws InterruptedException {
     long electedNanos = System.nanoTime();
-    var unused =
-        leadership.stopSignal().asStage().thenAccept(cause -> commands.onLost(System.nanoTime()));
-    IntFunction<BusyClients.Work> validityCheck = client -> () -> requireValid(leadership);
+    var _ = leadership.stopSignal().asStage().thenAccept(_ -> commands.onLost(System.nanoTime()));
+    IntFunction<BusyClients.Work> validityCheck = _ -> () -> requireValid(leadership);
     keepRunning =
         commands.lead(leadership.token().value(), electedNanos, Map.of("write", validityCheck));
   }

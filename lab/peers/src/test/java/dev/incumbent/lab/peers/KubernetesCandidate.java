@@ -63,11 +63,10 @@ final class KubernetesCandidate {
                 new LeaderCallbacks(
                     () -> elected.add(System.nanoTime()),
                     () -> commands.onLost(System.nanoTime()),
-                    leader -> {}))
+                    _ -> {}))
             .build();
     CompletableFuture<?> running = new LeaderElector(client, config, threads).start();
-    boolean keepRunning =
-        commands.lead(NO_TOKEN, elected.take(), Map.of("write", writer -> () -> {}));
+    boolean keepRunning = commands.lead(NO_TOKEN, elected.take(), Map.of("write", _ -> () -> {}));
     running.cancel(true);
     commands.released(NO_TOKEN);
     return keepRunning;

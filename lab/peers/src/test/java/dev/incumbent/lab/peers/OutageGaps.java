@@ -86,7 +86,7 @@ final class OutageGaps {
     List<Contender> contenders =
         forAll(modules, this::start).stream().flatMap(List::stream).toList();
     for (int run = 0; run < runs && !contenders.isEmpty(); run++) {
-      var unused = forAll(contenders, it -> it.pair().settle(SETTLE_MILLIS));
+      var _ = forAll(contenders, it -> it.pair().settle(SETTLE_MILLIS));
       measureOutage(contenders);
       List<Long> nanos = forAll(contenders, it -> it.pair().crash(0));
       for (int i = 0; i < nanos.size(); i++) {
@@ -114,7 +114,7 @@ final class OutageGaps {
   private void measureOutage(List<Contender> contenders) throws Exception {
     // Some electors renew only every 20 s, so the outage starts at a random point of that.
     Thread.sleep(ThreadLocalRandom.current().nextLong(SETTLE_MILLIS));
-    var unused = forAll(contenders, it -> awaitWriteAfter(it, System.currentTimeMillis()));
+    var _ = forAll(contenders, it -> awaitWriteAfter(it, System.currentTimeMillis()));
     signalServers("STOP");
     long frozenMillis = System.currentTimeMillis();
     Thread.sleep(OUTAGE_MILLIS);
@@ -123,7 +123,7 @@ final class OutageGaps {
     Thread.sleep(RECOVERY_MILLIS);
     for (Contender contender : contenders) {
       WriteTimes times = awaitWriteAfter(contender, thawedMillis + RECOVERY_MILLIS);
-      long lastMillis = times.millis().get(times.millis().size() - 1);
+      long lastMillis = times.millis().getLast();
       contender.during().add(nanos(times.longestGapMillis(frozenMillis, thawedMillis)));
       contender.after().add(nanos(times.longestGapMillis(thawedMillis, lastMillis)));
     }
@@ -231,7 +231,7 @@ final class OutageGaps {
             .formatted(ledgerUrl.substring("jdbc:".length()), script);
     String program = Optional.ofNullable(System.getenv("INCUMBENT_TEST_CONSUL")).orElse("consul");
     String loop = "while :; do \"$@\"; sleep 1; done";
-    return (unused, name) ->
+    return (_, _) ->
         List.of(
             "sh",
             "-c",

@@ -16,7 +16,7 @@ final class ServerStarter {
     factory.setAccessible(true);
     StoreServer server = (StoreServer) factory.invoke(null);
     System.out.println("serves " + server.port() + " " + server.url());
-    var unused = System.in.readAllBytes();
+    var _ = System.in.readAllBytes();
     server.stop();
     System.exit(0);
   }

@@ -43,8 +43,8 @@ final class Spread {
             .formatted(
                 number(median / unit, isWhole),
                 isShort ? "ms" : "s",
-                number(sorted.get(0) / unit, isWhole),
-                number(sorted.get(sorted.size() - 1) / unit, isWhole));
+                number(sorted.getFirst() / unit, isWhole),
+                number(sorted.getLast() / unit, isWhole));
     return sorted.size() < expectedCount ? text + ", n = " + sorted.size() : text;
   }
 

@@ -44,6 +44,6 @@ record WriteTimes(List<Long> millis) {
   }
 
   boolean hasWriteAfter(long afterMillis) {
-    return !millis.isEmpty() && millis.get(millis.size() - 1) > afterMillis;
+    return !millis.isEmpty() && millis.getLast() > afterMillis;
   }
 }

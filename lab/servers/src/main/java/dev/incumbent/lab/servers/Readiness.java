@@ -45,7 +45,7 @@ public final class Readiness {
     try {
       DriverManager.getConnection(url).close();
       return true;
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return false;
     }
   }
@@ -55,7 +55,7 @@ public final class Readiness {
     try {
       new Socket(InetAddress.getLoopbackAddress(), port).close();
       return true;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

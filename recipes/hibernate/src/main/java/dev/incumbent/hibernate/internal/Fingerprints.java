@@ -110,7 +110,7 @@ record Fingerprints(SessionFactoryImplementor factory) {
     } else if (value instanceof Collection<?> all && type.hasIndex()) {
       all.forEach(it -> elements.put(elements.size(), of(element, it)));
     } else if (value instanceof Collection<?> all) {
-      all.forEach(it -> elements.merge(of(element, it), 1, (a, b) -> (int) a + 1));
+      all.forEach(it -> elements.merge(of(element, it), 1, (a, _) -> (int) a + 1));
     }
     return elements;
   }

@@ -133,7 +133,7 @@ final class Leftovers {
 
   /** A new entity that a failed body could not insert is usually its caller's. */
   private static Optional<String> findIfMissing(Remnant mark) {
-    return Optional.of(mark.persister.getEntityName()).filter(it -> mark.reason != Reason.FAILED);
+    return Optional.of(mark.persister.getEntityName()).filter(_ -> mark.reason != Reason.FAILED);
   }
 
   private static Optional<String> findDifference(

@@ -75,7 +75,7 @@ final class PlainValues {
     try {
       var accessor = component.getAccessor();
       return accessor.trySetAccessible() ? accessor.invoke(owner) : component;
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException _) {
       return component;
     }
   }

@@ -49,7 +49,7 @@ public final class SessionListeners implements Integrator {
       events.prependListeners(EventType.PERSIST, saves);
       events.prependListeners(EventType.PERSIST_ONFLUSH, saves);
       events.prependListeners(EventType.MERGE, saves);
-    } catch (LinkageError e) {
+    } catch (LinkageError _) {
       reportMissing();
     }
   }

@@ -158,7 +158,7 @@ final class SessionRefresh {
     boolean areLocked = occasion.compareTo(Occasion.BEFORE_FLUSH) >= 0;
     for (var ofClass : byClass(states)) {
       List<?> ids = ofClass.stream().map(it -> it.entry.getId()).toList();
-      var copies = rows.load(ofClass.get(0).persister, ids, areLocked).iterator();
+      var copies = rows.load(ofClass.getFirst().persister, ids, areLocked).iterator();
       for (EntityState state : ofClass) {
         Object row = copies.next();
         values.put(state, row == null ? null : values(rows, state, row));

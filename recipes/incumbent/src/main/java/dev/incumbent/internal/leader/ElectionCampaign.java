@@ -213,7 +213,7 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   /** Where cron ticks are recorded. A leader that survives outages must not depend on that. */
   Optional<Elections> findRecords() {
     return Optional.of(environment.incumbent().coordinator().elections())
-        .filter(it -> !survivesOutages);
+        .filter(_ -> !survivesOutages);
   }
 
   /** The time of the stop signal, while the leadership waits for its running calls. */
@@ -305,7 +305,7 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
     var _ =
         candidacy
             .thenAcceptAsync(Candidacy::close, work -> Daemon.start("incumbent-close", work))
-            .whenComplete((done, failure) -> closed.complete(null));
+            .whenComplete((_, _) -> closed.complete(null));
   }
 
   /** Until the first answer, and for as long as a guest campaigns. */
@@ -397,8 +397,7 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
         && !stopping
         && published.isDone()
         && (published.isCompletedExceptionally() || !published.join().equals(metadata))) {
-      published =
-          candidacy.thenCompose(it -> it.updateMetadata(metadata)).thenApply(done -> metadata);
+      published = candidacy.thenCompose(it -> it.updateMetadata(metadata)).thenApply(_ -> metadata);
     }
   }
 
@@ -414,7 +413,7 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
             .coordinator()
             .elections()
             .find(new ElectionName(election), freshness)
-            .handle((read, failure) -> read == null ? Optional.<Listed>empty() : read.value())
+            .handle((read, _) -> read == null ? Optional.<Listed>empty() : read.value())
             .thenAccept(reader);
   }
 

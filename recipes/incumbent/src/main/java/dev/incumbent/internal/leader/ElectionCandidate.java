@@ -429,7 +429,7 @@ public final class ElectionCandidate implements WorkWatch.Duty {
       reportEarlyCall(method, isListener);
       return;
     }
-    Optional<String> problem = campaign.filter(it -> !isExpected).flatMap(this::findProblem);
+    Optional<String> problem = campaign.filter(_ -> !isExpected).flatMap(this::findProblem);
     if (problem.isEmpty()) {
       reported.remove(method.name());
       log.log(Level.DEBUG, "Skipped {0}, because this replica is not the leader", method.name());

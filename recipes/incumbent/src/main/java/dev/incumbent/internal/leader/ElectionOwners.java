@@ -45,9 +45,9 @@ public record ElectionOwners(String application, List<String> predecessors) {
       for (String name : application.isEmpty() ? List.<String>of() : names) {
         requireNoOther(elections, new ElectionName(name));
       }
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       // The campaigns report a coordinator that cannot be read.
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

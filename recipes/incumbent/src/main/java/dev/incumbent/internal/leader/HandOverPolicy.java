@@ -47,7 +47,7 @@ final class HandOverPolicy {
 
   /** Counts a failure, and returns whether a hand-over is due. */
   boolean failed(String job, long nowNanos) {
-    Streak streak = streaks.computeIfAbsent(job, it -> new Streak());
+    Streak streak = streaks.computeIfAbsent(job, _ -> new Streak());
     streak.failures++;
     return isOverLimit(job)
         && (streak.backoffNanos == 0 || nowNanos - streak.handedOverNanos >= streak.backoffNanos);

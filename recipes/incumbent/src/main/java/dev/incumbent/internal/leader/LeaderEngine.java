@@ -61,7 +61,7 @@ public final class LeaderEngine {
   }
 
   private void requireSameFences(LeaderOnlyMethod method) {
-    LeaderOnlyMethod first = firstMethods.computeIfAbsent(method.election(), it -> method);
+    LeaderOnlyMethod first = firstMethods.computeIfAbsent(method.election(), _ -> method);
     if (!first.fences().equals(method.fences())) {
       throw new IllegalStateException(
           ("The @LeaderOnly methods of election '%s' name different fences: %s has %s, and %s has"

@@ -54,7 +54,7 @@ final class PendingAnswer {
       while (!isAnswered() && isAwaited()) {
         var _ = answered.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

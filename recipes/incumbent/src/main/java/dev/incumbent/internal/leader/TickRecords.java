@@ -252,7 +252,7 @@ final class TickRecords {
         records = Optional.empty();
       } catch (LeadershipLostException e) {
         throw e;
-      } catch (IncumbentException e) {
+      } catch (IncumbentException _) {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         leadership.requireValid();
       }
@@ -264,7 +264,7 @@ final class TickRecords {
     while (true) {
       try {
         return answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
-      } catch (TimeoutException e) {
+      } catch (TimeoutException _) {
         leadership.requireValid();
       } catch (ExecutionException e) {
         throw e.getCause() instanceof IncumbentException known

@@ -77,7 +77,7 @@ final class MethodCallsTest {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {Leadership.class},
-            (proxy, method, arguments) ->
+            (proxy, method, _) ->
                 switch (method.getName()) {
                   case "hashCode" -> System.identityHashCode(proxy);
                   case "election" -> new ElectionName("mail");

@@ -49,8 +49,8 @@ public final class JobArguments {
   public static Optional<String> pendingRun(JobInfo job) {
     return job.lastRun()
         .filter(it -> it.state() == RunState.RUNNING || it.state() == RunState.RETRYING)
-        .map(it -> "active")
-        .or(() -> Optional.of("requested").filter(it -> job.runRequested()));
+        .map(_ -> "active")
+        .or(() -> Optional.of("requested").filter(_ -> job.runRequested()));
   }
 
   /**

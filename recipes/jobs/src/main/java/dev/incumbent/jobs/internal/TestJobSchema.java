@@ -76,7 +76,7 @@ public final class TestJobSchema implements AutoCloseable {
       thread.start();
       try {
         thread.join(DROP_MILLIS);
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

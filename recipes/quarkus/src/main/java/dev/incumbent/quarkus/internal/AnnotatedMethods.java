@@ -139,7 +139,7 @@ public final class AnnotatedMethods {
     for (Class<?> owner : supertypes(type).toList()) {
       for (Method method : owner.getDeclaredMethods()) {
         List<?> signature = List.of(method.getName(), List.of(method.getParameterTypes()));
-        Method called = effective.computeIfAbsent(signature, any -> method);
+        Method called = effective.computeIfAbsent(signature, _ -> method);
         ANNOTATIONS.stream()
             .filter(it -> has(method, it))
             .forEach(it -> explain(it, method, () -> check(type, method, called, it)));

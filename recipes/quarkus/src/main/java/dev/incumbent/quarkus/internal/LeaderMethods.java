@@ -148,7 +148,7 @@ final class LeaderMethods implements LeaderFramework {
 
   /** Counts the calls of one bean's method and trigger. */
   AtomicInteger running(List<?> key) {
-    return running.computeIfAbsent(key, any -> new AtomicInteger());
+    return running.computeIfAbsent(key, _ -> new AtomicInteger());
   }
 
   /** Several beans can inherit a method, and Quarkus intercepts each in a subclass of its own. */
@@ -187,9 +187,9 @@ final class LeaderMethods implements LeaderFramework {
       engine.watch().stop();
       try {
         engine.stop(LeaderEngine.SHUTDOWN).get(drainTimeout.toNanos(), TimeUnit.NANOSECONDS);
-      } catch (ExecutionException | TimeoutException e) {
+      } catch (ExecutionException | TimeoutException _) {
         misuses.log().log(Level.WARNING, NOT_DRAINED.formatted(drainTimeout.toSeconds()));
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
       engine.close();
@@ -225,12 +225,12 @@ final class LeaderMethods implements LeaderFramework {
   /** Quarkus' scheduler also gives each call a thread of its own. */
   @Override
   public Optional<MethodScheduler> findScheduler() {
-    return Optional.of((qualifier, task) -> Daemon.start("incumbent-catch-up", task));
+    return Optional.of((_, task) -> Daemon.start("incumbent-catch-up", task));
   }
 
   @Override
   public LeaderEvents newEvents() {
-    return (election, leadership) ->
+    return (_, leadership) ->
         misuses.log().log(Level.INFO, "Started leading " + EndLog.describe(leadership));
   }
 

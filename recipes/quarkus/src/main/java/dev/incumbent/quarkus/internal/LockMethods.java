@@ -72,7 +72,7 @@ final class LockMethods {
           Optional<Duration> lease = settings.duration(declared.lease());
           List<?> shape = List.of(key < 0, fences, lease, declared.wide());
           require(
-              shape.equals(shapes.computeIfAbsent(name, any -> shape)),
+              shape.equals(shapes.computeIfAbsent(name, _ -> shape)),
               "Another method has a lock of this name, but differs in its fences, lease or width, or in having a key. Declare both alike, or use another name.");
           Locks.Builder builder =
               Locks.builder(incumbent, name)
@@ -127,7 +127,7 @@ final class LockMethods {
   private static MethodLock lock(Locks.Builder builder, int key, Duration wait) {
     if (key < 0) {
       NamedLock named = builder.buildNamed();
-      return (arguments, body) -> named.call(wait, body);
+      return (_, body) -> named.call(wait, body);
     }
     Locks group = builder.build();
     return (arguments, body) -> group.callAll(keys(arguments[key]), wait, body);

@@ -66,7 +66,7 @@ record QuarkusSchedules(Method method, QuarkusSettings settings) {
     try {
       String resolved = settings.resolve(text);
       return resolved.equals(text) ? text : resolve(resolved);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return text;
     }
   }
@@ -82,7 +82,7 @@ record QuarkusSchedules(Method method, QuarkusSettings settings) {
       ZoneId zone = id.equals(Scheduled.DEFAULT_TIMEZONE) ? ZoneId.systemDefault() : ZoneId.of(id);
       return Stream.of(
           after -> times.nextExecution(after.atZone(zone)).map(ZonedDateTime::toInstant));
-    } catch (IllegalArgumentException | DateTimeException e) {
+    } catch (IllegalArgumentException | DateTimeException _) {
       return Stream.empty();
     }
   }

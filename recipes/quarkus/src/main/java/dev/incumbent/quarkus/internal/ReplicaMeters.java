@@ -41,7 +41,7 @@ final class ReplicaMeters {
       Provider<Jobs> jobs) {
     if (registry.isResolvable()) {
       new IncumbentMetrics(incumbent).bindTo(registry.get());
-      database.findFenced().ifPresent(any -> new JobMetrics(jobs.get()).bindTo(registry.get()));
+      database.findFenced().ifPresent(_ -> new JobMetrics(jobs.get()).bindTo(registry.get()));
     }
   }
 }

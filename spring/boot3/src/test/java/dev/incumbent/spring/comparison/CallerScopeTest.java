@@ -101,7 +101,7 @@ class CallerScopeTest {
                     steps.plain(
                         Methods::supports,
                         () -> {
-                          var unused = scenario.request.get();
+                          var _ = scenario.request.get();
                         }));
         var plain = steps.shop.request(Mode.PLAIN, 1, scoped.request);
         var locked = steps.shop.request(Mode.LOCK, 1, scoped.request);
@@ -227,7 +227,7 @@ class CallerScopeTest {
             find(steps);
             steps.count();
           });
-          Runnable restore = steps.shop.rows.replaceLeader(elections.get(0));
+          Runnable restore = steps.shop.rows.replaceLeader(elections.getFirst());
           try {
             steps.count();
             assertThat(steps.em.find(Purchase.class, 2L)).isNull();
@@ -254,7 +254,7 @@ class CallerScopeTest {
                     find(steps).add();
                     CurrentLeadership.find().orElseThrow().giveUp("as if the lease had ended");
                   });
-            } catch (IncumbentException expired) {
+            } catch (IncumbentException _) {
               steps.update("customer SET total = " + order.items().size());
             }
           };
@@ -308,14 +308,14 @@ class CallerScopeTest {
             results.add(find(steps));
             sessions.add((SessionImplementor) steps.em.getDelegate());
             try {
-              inner.call("key", Duration.ofMinutes(1), leader -> find(steps));
+              inner.call("key", Duration.ofMinutes(1), _ -> find(steps));
             } catch (Exception e) {
               throw Shop.unchecked(e);
             }
           };
-      Runnable load = () -> assertThat(results.get(0).items()).containsExactly("a");
+      Runnable load = () -> assertThat(results.getFirst().items()).containsExactly("a");
       assertThat(request(steps, () -> steps.call(Methods::bare, body), load)).hasToString("[]");
-      var connection = sessions.get(0).getJdbcCoordinator().getLogicalConnection();
+      var connection = sessions.getFirst().getJdbcCoordinator().getLogicalConnection();
       assertThat(connection.isPhysicallyConnected()).isFalse();
     }
   }
@@ -323,7 +323,7 @@ class CallerScopeTest {
   /** Spring 7 binds such holders for Hibernate's native Session and StatelessSession. */
   @Test
   void acceptsAHolderWithAGivenConnectionOrWithoutAnEntityManager() throws Exception {
-    Scenarios steps = APPLICATIONS.get(0);
+    Scenarios steps = APPLICATIONS.getFirst();
     var factory = steps.em.getEntityManagerFactory().unwrap(SessionFactory.class);
     try (var connection = steps.shop.context.getBean(DataSource.class).getConnection();
         Session session = factory.withOptions().connection(connection).openSession()) {

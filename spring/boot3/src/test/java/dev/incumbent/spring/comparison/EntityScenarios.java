@@ -34,7 +34,7 @@ final class EntityScenarios extends Scenarios {
         () -> {
           order();
           pay();
-          return order().paid() + " " + purchases.findAll().get(0).paid();
+          return order().paid() + " " + purchases.findAll().getFirst().paid();
         });
     run("pay, then refund", this::order, this::pay, () -> tx(() -> order().refund()));
     run(
@@ -139,14 +139,14 @@ final class EntityScenarios extends Scenarios {
     run(
         "change a child",
         this::whole,
-        () -> body(() -> order().lines().get(0).add()),
-        () -> tx(() -> order().lines().get(0).setName("y")));
+        () -> body(() -> order().lines().getFirst().add()),
+        () -> tx(() -> order().lines().getFirst().setName("y")));
     run(
         "cascade a delete",
         this::whole,
         () -> body(() -> purchases.deleteById(1L)),
         () -> tx(() -> {}));
-    run("child changed before", () -> whole().lines().get(0).add(), this::pay, this::mail);
+    run("child changed before", () -> whole().lines().getFirst().add(), this::pay, this::mail);
     run("element added before", () -> whole().items().add("b"), this::pay, this::mail);
   }
 

@@ -96,7 +96,7 @@ final class Rows implements AutoCloseable {
 
   /** Returns the values that differ from the initial ones, such as {@code paid=true}. */
   List<String> changes() {
-    return jdbc.query(VALUES, statement -> {}, (row, number) -> row.getString(1)).stream()
+    return jdbc.query(VALUES, _ -> {}, (row, _) -> row.getString(1)).stream()
         .filter(it -> !initial.contains(it))
         .sorted()
         .toList();

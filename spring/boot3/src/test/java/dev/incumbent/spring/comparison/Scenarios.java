@@ -83,7 +83,7 @@ class Scenarios {
   static void ignoringDecline(Runnable code) {
     try {
       code.run();
-    } catch (CancellationException expected) {
+    } catch (CancellationException _) {
       // The request continues.
     }
   }

@@ -235,7 +235,7 @@ class SharedViewTest extends SharedViewFixture {
             order -> order.setItems(null),
             order -> order.addLine("y"),
             order -> order.lines().clear(),
-            order -> steps.plain(Methods::readOnly, () -> steps.em.persist(Purchase.withId(2))),
+            _ -> steps.plain(Methods::readOnly, () -> steps.em.persist(Purchase.withId(2))),
             order -> steps.plain(Methods::readOnly, () -> steps.em.remove(order)));
     for (Consumer<Purchase> change : changes) {
       Runnable body = () -> steps.call(Methods::bare, () -> change.accept(steps.order()));
@@ -518,7 +518,7 @@ class SharedViewTest extends SharedViewFixture {
   @Test
   void aListsElementsHaveAttributesThatOnlyHibernateSees() {
     Runnable add = () -> steps.body(() -> parcel().stickers.add(new Entities.Sticker()));
-    Runnable edit = () -> steps.tx(() -> parcel().stickers.get(0).text = "a");
+    Runnable edit = () -> steps.tx(() -> parcel().stickers.getFirst().text = "a");
     Runnable check =
         () -> assertThat(parcel().stickers).extracting(it -> it.text).containsExactly("a", null);
     assertThat(withParcel(add, add, edit, steps.em::clear, check, steps::pay))

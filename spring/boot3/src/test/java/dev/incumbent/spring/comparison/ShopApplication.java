@@ -59,7 +59,7 @@ class ShopApplication {
         call -> {
           try {
             return ((ProxyMethodInvocation) call).invocableClone().proceed();
-          } catch (CancellationException e) {
+          } catch (CancellationException _) {
             return call.proceed();
           }
         });

@@ -248,7 +248,7 @@ final class ViewScenarios extends Scenarios {
 
   private void earlierResults() {
     earlierResult("a later call", "amount", order -> body(() -> order().add()));
-    earlierResult("the request", "mailed", order -> mail());
+    earlierResult("the request", "mailed", _ -> mail());
     earlierResult(
         "the request, between two saves",
         "note",
@@ -290,20 +290,20 @@ final class ViewScenarios extends Scenarios {
         this::mail);
     withoutTransaction(
         "save only an entity's child",
-        unused -> {
+        _ -> {
           var line = whole().addLine("y");
           tx(() -> em.persist(line));
         });
     withoutTransaction(
         "continue with the saved parent",
-        unused -> {
+        _ -> {
           var order = whole();
           order.addLine("y");
           purchases.save(purchases.save(order).pay());
         });
     withoutTransaction(
             "save a child again after a rollback",
-            unused -> {
+            _ -> {
               var order = whole();
               order.addLine("y");
               ignoringDecline(() ->
@@ -353,7 +353,7 @@ final class ViewScenarios extends Scenarios {
     run("change the result without saving", () -> tx(pay()::mail));
     withoutTransaction(
         "nobody saves an entity's child",
-        unused -> {
+        _ -> {
           whole().addLine("y");
           mail();
         });

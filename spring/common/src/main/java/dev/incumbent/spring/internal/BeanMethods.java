@@ -123,7 +123,7 @@ public final class BeanMethods {
       Method details = mockito.getMethod("mockingDetails", Object.class);
       Method isMock = details.getReturnType().getMethod("isMock");
       return Boolean.TRUE.equals(isMock.invoke(details.invoke(null, bean)));
-    } catch (ReflectiveOperationException | LinkageError e) {
+    } catch (ReflectiveOperationException | LinkageError _) {
       return false;
     }
   }

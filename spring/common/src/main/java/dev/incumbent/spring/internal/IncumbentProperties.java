@@ -128,7 +128,7 @@ public record IncumbentProperties(
   private static Duration defaultTtl(@Nullable String coordinator) {
     try {
       return Coordinators.defaultTtl(coordinator == null ? DATA_SOURCE : coordinator);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       // No URI, or one without a provider, which connecting reports.
       return LeaseTimings.defaults().ttl();
     }

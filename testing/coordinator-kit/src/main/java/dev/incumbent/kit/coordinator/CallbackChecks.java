@@ -33,7 +33,7 @@ abstract class CallbackChecks extends EndChecks {
 
   @Test
   public final void c2_stopSignalReachesWhatFailedWorkLeftRunning() throws Exception {
-    assertSignalledAfter(leadership -> {
+    assertSignalledAfter(_ -> {
       throw new IllegalStateException("the work failed");
     });
   }
@@ -88,7 +88,7 @@ abstract class CallbackChecks extends EndChecks {
     CompletableFuture<Void> probed = new CompletableFuture<>();
     RecordingFence fence =
         new RecordingFence(
-            "fence", journal, claim -> probeFromAnotherThread(probed, () -> useApi(client)));
+            "fence", journal, _ -> probeFromAnotherThread(probed, () -> useApi(client)));
     campaign(client, contender("fenced"), config -> config.fencedBy(fence));
     await("the probe", probed);
   }
@@ -122,7 +122,7 @@ abstract class CallbackChecks extends EndChecks {
   public final void c2_workMayCloseItsOwnCandidacy() throws Exception {
     Coordinator client = client("one");
     CompletableFuture<Candidacy> own = new CompletableFuture<>();
-    Contender contender = contender("closing itself", l -> own.get(30, TimeUnit.SECONDS).close());
+    Contender contender = contender("closing itself", _ -> own.get(30, TimeUnit.SECONDS).close());
     own.complete(campaign(client, contender));
     assertThat(await("the candidacy", own.join().finished())).isPresent();
     assertThat(awaitEnd(contender, 1).reason().clean()).isTrue();
@@ -135,9 +135,9 @@ abstract class CallbackChecks extends EndChecks {
     Coordinator client = client("one");
     Contender blocking = contender("blocking");
     Candidacy first = campaign(client, blocking);
-    awaitLead(blocking, 1).stopSignal().asStage().thenAccept(cause -> gate.passUninterruptibly());
+    awaitLead(blocking, 1).stopSignal().asStage().thenAccept(_ -> gate.passUninterruptibly());
     Contender other = contender("other");
-    Candidacy second = campaign(client, otherElection("other"), other, config -> {});
+    Candidacy second = campaign(client, otherElection("other"), other, _ -> {});
     Leadership held = awaitLead(other, 1);
     CompletableFuture<Boolean> closing = runAsync(first::close);
     until("the callback is blocked", gate::isReached);
@@ -153,9 +153,9 @@ abstract class CallbackChecks extends EndChecks {
   public final void c3_stuckWorkHurtsNobodyElse() throws Exception {
     WorkGate gate = gate();
     Coordinator client = client("one");
-    lead(client, contender("stuck", l -> gate.passUninterruptibly()));
+    lead(client, contender("stuck", _ -> gate.passUninterruptibly()));
     Contender other = contender("other");
-    Candidacy candidacy = campaign(client, otherElection("other"), other, config -> {});
+    Candidacy candidacy = campaign(client, otherElection("other"), other, _ -> {});
     awaitLead(other, 1);
     await("closing the other candidacy", runAsync(candidacy::close));
     assertThat(awaitEnd(other, 1).reason().clean()).isTrue();
@@ -166,12 +166,12 @@ abstract class CallbackChecks extends EndChecks {
   public final void c3_throwingWorkHurtsNobodyElse() throws Exception {
     Coordinator client = client("one");
     Contender other = contender("other");
-    campaign(client, otherElection("other"), other, config -> {});
+    campaign(client, otherElection("other"), other, _ -> {});
     Leadership held = awaitLead(other, 1);
     Contender throwing =
         contender(
             "throwing",
-            l -> {
+            _ -> {
               throw new AssertionError("an Error thrown by the work");
             });
     campaign(client, throwing);
@@ -208,11 +208,11 @@ abstract class CallbackChecks extends EndChecks {
     Contender contender =
         contender(
             "stuck",
-            l -> {
+            _ -> {
               try {
                 gate.pass();
                 interrupted.complete(Thread.interrupted());
-              } catch (InterruptedException e) {
+              } catch (InterruptedException _) {
                 interrupted.complete(true);
               }
             });
@@ -238,7 +238,7 @@ abstract class CallbackChecks extends EndChecks {
   private void useApi(Coordinator client) throws Exception {
     await("a read", client.elections().find(election(), Freshness.LINEARIZABLE));
     Contender other = contender("probe candidate");
-    Candidacy candidacy = campaign(client, otherElection("probe"), other, config -> {});
+    Candidacy candidacy = campaign(client, otherElection("probe"), other, _ -> {});
     candidacy.findLeadership();
     candidacy.close();
   }
@@ -250,7 +250,7 @@ abstract class CallbackChecks extends EndChecks {
   private void probeFromAnotherThread(CompletableFuture<Void> probed, Step apiCall) {
     CompletableFuture<Boolean> finished = runAsync(apiCall);
     if (becomesTrue(underTest().patience().dividedBy(2), finished::isDone)) {
-      CompletableFuture<Boolean> _ = finished.whenComplete((done, t) -> complete(probed, t));
+      CompletableFuture<Boolean> _ = finished.whenComplete((_, t) -> complete(probed, t));
     } else {
       probed.completeExceptionally(
           new AssertionError("another thread was blocked during the callback"));

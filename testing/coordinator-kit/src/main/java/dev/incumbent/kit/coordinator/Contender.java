@@ -23,7 +23,7 @@ final class Contender implements LeaderTask {
   static final Work UNTIL_STOPPED = leadership -> leadership.stopSignal().await();
 
   /** Returns immediately. */
-  static final Work NONE = leadership -> {};
+  static final Work NONE = _ -> {};
 
   /** A call of {@code onJeopardy} or {@code onSafe}. */
   enum Notification {

@@ -170,7 +170,7 @@ abstract class CoordinatorFixture extends KitWaits {
   }
 
   final Candidacy campaign(Coordinator client, Contender contender) {
-    return campaign(client, contender, config -> {});
+    return campaign(client, contender, _ -> {});
   }
 
   final Candidacy campaign(
@@ -206,7 +206,7 @@ abstract class CoordinatorFixture extends KitWaits {
 
   /** Campaigns while another candidate leads, and waits until this one is in the queue. */
   final Candidacy enqueue(Coordinator client, Contender contender) {
-    return enqueue(client, contender, config -> {});
+    return enqueue(client, contender, _ -> {});
   }
 
   /** Enqueues the candidates in the given order. */

@@ -28,7 +28,7 @@ abstract class DegradedChecks extends PredecessorChecks {
     Loss loss = requiredLoss();
     Coordinator client = client("one");
     Contender first = contender("first");
-    campaign(client, otherElection("held"), first, config -> {});
+    campaign(client, otherElection("held"), first, _ -> {});
     Leadership held = awaitLead(first, 1);
     Coordinator other = client("two");
     Step restore = loss.lose();
@@ -78,14 +78,14 @@ abstract class DegradedChecks extends PredecessorChecks {
       assertThat(health.why()).isNotEmpty();
       until(
           "the health observer is notified of the change",
-          () -> states.get(states.size() - 1) != State.AVAILABLE);
+          () -> states.getLast() != State.AVAILABLE);
     } finally {
       restore.run();
     }
     until("the coordinator is available again", () -> client.health().state() == State.AVAILABLE);
     until(
         "the health observer is notified of the recovery",
-        () -> states.get(states.size() - 1) == State.AVAILABLE);
+        () -> states.getLast() == State.AVAILABLE);
   }
 
   /** Without a quorum, a linearizable read fails, and a stale read fails or is marked as stale. */
@@ -120,9 +120,7 @@ abstract class DegradedChecks extends PredecessorChecks {
     until("the health observer is notified of the initial state", () -> !states.isEmpty());
     close(client);
     assertThat(client.health().state()).isEqualTo(State.CLOSED);
-    until(
-        "the health observer is notified of the change",
-        () -> states.get(states.size() - 1) == State.CLOSED);
+    until("the health observer is notified of the change", () -> states.getLast() == State.CLOSED);
   }
 
   /** A request that has waited for a lease is a problem of the client, and is not dropped. */

@@ -22,7 +22,7 @@ abstract class DrainChecks extends PromotionChecks {
   @Test
   public final void s5_releasesOnlyAfterTheWorkHasReturned() throws Exception {
     WorkGate gate = gate();
-    Contender first = contender("first", l -> gate.passUninterruptibly());
+    Contender first = contender("first", _ -> gate.passUninterruptibly());
     Candidacy candidacy = campaign(client("one"), first);
     Leadership held = awaitLead(first, 1);
     Contender next = contender("next");
@@ -114,7 +114,7 @@ abstract class DrainChecks extends PromotionChecks {
   @Test
   public final void s5_drainOverrunReleasesNothing() throws Exception {
     WorkGate gate = gate();
-    Contender first = contender("first", l -> gate.passUninterruptibly());
+    Contender first = contender("first", _ -> gate.passUninterruptibly());
     Candidacy candidacy =
         campaign(shortLeaseClient("one"), first, config -> config.drainBound(SHORT_DRAIN));
     Leadership held = awaitLead(first, 1);
@@ -175,7 +175,7 @@ abstract class DrainChecks extends PromotionChecks {
   @Test
   public final void s5_revokedLeadershipStopsBeforeTheNext() throws Exception {
     WorkGate gate = gate();
-    Contender first = contender("first", l -> gate.passUninterruptibly());
+    Contender first = contender("first", _ -> gate.passUninterruptibly());
     Coordinator one = client("one");
     campaign(one, first, config -> config.finishAfterLoss());
     Leadership held = awaitLead(first, 1);
@@ -196,7 +196,7 @@ abstract class DrainChecks extends PromotionChecks {
     Contender first = contender("first", Contender.NONE);
     await("the end of work that returns", campaign(client, first).finished());
     Leadership held = lead(client, contender("second"));
-    FencingToken old = first.led().get(0).token();
+    FencingToken old = first.led().getFirst().token();
     CompletableFuture<Void> revoking =
         call("a revocation", () -> client.elections().revoke(election(), old));
     until("the revocation completes", revoking::isDone);
@@ -212,7 +212,7 @@ abstract class DrainChecks extends PromotionChecks {
   @Test
   public final void l4_handOverWaitsForTheWorkAndForNoTimer() throws Exception {
     WorkGate gate = gate();
-    Contender first = contender("first", l -> gate.passUninterruptibly());
+    Contender first = contender("first", _ -> gate.passUninterruptibly());
     Candidacy candidacy = campaign(client("one"), first, config -> config.finishAfterLoss());
     Leadership held = awaitLead(first, 1);
     Contender earlier = contender("earlier");
@@ -237,7 +237,7 @@ abstract class DrainChecks extends PromotionChecks {
   @Test
   public final void l4_successorThatLeftIsPassedOver() throws Exception {
     WorkGate gate = gate();
-    Contender first = contender("first", l -> gate.passUninterruptibly());
+    Contender first = contender("first", _ -> gate.passUninterruptibly());
     Candidacy candidacy = campaign(client("one"), first);
     Leadership held = awaitLead(first, 1);
     Coordinator other = client("two");

@@ -83,7 +83,7 @@ abstract class ElectionChecks extends CallbackChecks {
     ElectionName decomposed = otherElection("Cafe\u0301");
     Coordinator one = client("one");
     Contender first = outgoingLeader(one, "first");
-    campaign(one, decomposed, first, config -> {});
+    campaign(one, decomposed, first, _ -> {});
     Leadership held = awaitLead(first, 1);
     assertThat(held.election()).as("the name of a new election").isEqualTo(composed);
     Coordinator client = client("two");
@@ -91,7 +91,7 @@ abstract class ElectionChecks extends CallbackChecks {
     Observation observation = client.elections().observe(List.of(decomposed), recorder);
     until("the observer has received the initial state", () -> !recorder.resyncs().isEmpty());
     Contender second = contender("second");
-    campaign(client, composed, second, config -> {});
+    campaign(client, composed, second, _ -> {});
     until("the second waits for the first", () -> queueLength(client, decomposed) == 1);
     request("a revocation", () -> client.elections().revoke(decomposed, held.token()));
     Leadership next = awaitLead(second, 1);
@@ -149,7 +149,7 @@ abstract class ElectionChecks extends CallbackChecks {
     until(
         "the observer has received the second promotion",
         () -> recorder.saw(Kind.PROMOTED, second.token()));
-    FencingToken token = first.led().get(0).token();
+    FencingToken token = first.led().getFirst().token();
     assertThat(recorder.kindsOf(token)).containsExactly(Kind.GRANTED, Kind.PROMOTED, Kind.ENDED);
     assertThat(recorder.positions()).doesNotHaveDuplicates().isSorted();
     assertThat(recorder.indexOf(Kind.ENDED, token))

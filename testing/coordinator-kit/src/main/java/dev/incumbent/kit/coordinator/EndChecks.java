@@ -31,7 +31,7 @@ abstract class EndChecks extends DrainChecks {
     Contender contender =
         contender(
             "a",
-            l -> {
+            _ -> {
               throw new IllegalArgumentException("thrown by the work");
             });
     Candidacy candidacy = campaign(client("one"), contender);
@@ -71,7 +71,7 @@ abstract class EndChecks extends DrainChecks {
     awaitLead(contender, 1);
     cut(client);
     assertOneEnd(contender);
-    assertThat(contender.ends().get(0).reason().clean()).isFalse();
+    assertThat(contender.ends().getFirst().reason().clean()).isFalse();
   }
 
   /** An {@code ended} callback that throws is not called again. */
@@ -137,12 +137,12 @@ abstract class EndChecks extends DrainChecks {
         view(client).orElseThrow().history().stream().map(ElectionView.Past::token).toList();
     assertThat(ended)
         .as("tokens of the history, newest first")
-        .containsExactly(second.led().get(0).token(), first.led().get(0).token());
+        .containsExactly(second.led().getFirst().token(), first.led().getFirst().token());
   }
 
   private void assertOneEnd(Contender contender) {
     Contender.End end = awaitEnd(contender, 1);
-    FencingToken token = contender.led().get(0).token();
+    FencingToken token = contender.led().getFirst().token();
     watchFor(() -> contender.ends().size() > 1);
     assertThat(end.leadership().token()).isEqualTo(token);
     assertJournal("a leads with " + token, "a returns with " + token, "a ended with " + token);

@@ -25,7 +25,7 @@ abstract class LeaseChecks extends TokenChecks {
   public final void s2_nextLeadershipBeginsWhenTheLastIsNoLongerValid() throws Exception {
     WorkGate gate = gate();
     Coordinator crashing = shortLeaseClient("crashing");
-    Leadership old = lead(crashing, contender("crashing", l -> gate.passUninterruptibly()));
+    Leadership old = lead(crashing, contender("crashing", _ -> gate.passUninterruptibly()));
     List<Boolean> oldWasValid = new ArrayList<>();
     campaign(
         client("next"),
@@ -47,13 +47,13 @@ abstract class LeaseChecks extends TokenChecks {
     AtomicInteger working = new AtomicInteger();
     AtomicInteger maxWorking = new AtomicInteger();
     Contender.Work work =
-        l -> {
+        _ -> {
           maxWorking.accumulateAndGet(working.incrementAndGet(), Math::max);
           watchFor(SHORT_WINDOW, () -> working.get() > 1);
           working.decrementAndGet();
         };
     WorkGate allQueued = gate();
-    lead(client("client 0"), contender("first", l -> allQueued.passUninterruptibly()));
+    lead(client("client 0"), contender("first", _ -> allQueued.passUninterruptibly()));
     List<Candidacy> all = new ArrayList<>();
     for (int i = 1; i <= RACING; i++) {
       all.add(enqueue(client("client " + i), contender("racing " + i, work)));
@@ -70,7 +70,7 @@ abstract class LeaseChecks extends TokenChecks {
   public final void s7_expiresByItselfWhileTheWorkIsStuck() throws Exception {
     WorkGate gate = gate();
     Coordinator client = shortLeaseClient("cut off");
-    Leadership held = lead(client, contender("stuck", l -> gate.passUninterruptibly()));
+    Leadership held = lead(client, contender("stuck", _ -> gate.passUninterruptibly()));
     held.requireValid();
     Step reconnect = cut(client);
     until("the lease has expired", () -> held.remaining().isZero());
@@ -97,7 +97,7 @@ abstract class LeaseChecks extends TokenChecks {
   public final void s7_isRenewedWhileTheWorkIsStuck() throws Exception {
     WorkGate gate = gate();
     Leadership held =
-        lead(shortLeaseClient("one"), contender("stuck", leadership -> gate.passUninterruptibly()));
+        lead(shortLeaseClient("one"), contender("stuck", _ -> gate.passUninterruptibly()));
     long from = now();
     Duration twoLeases = underTest().lease().multipliedBy(2);
     until("two leases have passed", () -> since(from).compareTo(twoLeases) > 0);
@@ -125,7 +125,7 @@ abstract class LeaseChecks extends TokenChecks {
     Coordinator crashing = shortLeaseClient("crashing");
     lead(crashing, contender("crashing"));
     cut(crashing);
-    Contender caller = contender("caller", leadership -> {});
+    Contender caller = contender("caller", _ -> {});
     long from = now();
     while (caller.led().isEmpty()) {
       assertThat(since(from))

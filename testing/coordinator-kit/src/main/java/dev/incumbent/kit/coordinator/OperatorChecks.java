@@ -72,7 +72,7 @@ abstract class OperatorChecks extends ReadChecks {
     cut(crashing);
     operate(operator, new OperatorAct.ConfirmDead(held.token()));
     awaitLead(next, 1);
-    assertThat(view(operator).orElseThrow().history().get(0).reason())
+    assertThat(view(operator).orElseThrow().history().getFirst().reason())
         .isEqualTo(EndReason.CONFIRMED_DEAD);
   }
 

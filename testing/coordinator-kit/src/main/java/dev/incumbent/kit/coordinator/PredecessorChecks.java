@@ -15,12 +15,12 @@ abstract class PredecessorChecks extends OperatorChecks {
 
   @Test
   public final void s4_fencesPredecessorsBeforeTheWork() throws Exception {
-    RecordingAction action = new RecordingAction(journal, target -> {});
+    RecordingAction action = new RecordingAction(journal, _ -> {});
     Leadership crashed = crash(FencingStep.must(action, underTest().patience()), contender("next"));
     assertThat(action.targets()).hasSize(1);
-    assertThat(action.targets().get(0).predecessor().token()).isEqualTo(crashed.token());
-    assertThat(action.targets().get(0).predecessor().grant()).isEqualTo(crashed.grant());
-    assertThat(journal.subList(journal.size() - 2, journal.size()).get(0))
+    assertThat(action.targets().getFirst().predecessor().token()).isEqualTo(crashed.token());
+    assertThat(action.targets().getFirst().predecessor().grant()).isEqualTo(crashed.grant());
+    assertThat(journal.subList(journal.size() - 2, journal.size()).getFirst())
         .as("before the work")
         .isEqualTo("fences " + crashed.token());
   }
@@ -32,7 +32,7 @@ abstract class PredecessorChecks extends OperatorChecks {
     RecordingAction action =
         new RecordingAction(
             journal,
-            target -> {
+            _ -> {
               if (failures.incrementAndGet() <= 2) {
                 throw new IllegalStateException("the predecessor is still running");
               }
@@ -70,7 +70,7 @@ abstract class PredecessorChecks extends OperatorChecks {
   private Leadership crash(FencingStep step, Contender next) throws Exception {
     Coordinator crashing = shortLeaseClient("crashing");
     WorkGate gate = gate();
-    Leadership crashed = lead(crashing, contender("crashed", l -> gate.passUninterruptibly()));
+    Leadership crashed = lead(crashing, contender("crashed", _ -> gate.passUninterruptibly()));
     Coordinator other = client("next");
     until("the promotion is recorded", () -> isPromoted(other, crashed));
     enqueue(other, next, config -> config.fencePredecessors(step));

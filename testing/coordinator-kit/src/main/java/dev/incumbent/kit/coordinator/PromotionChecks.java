@@ -26,7 +26,7 @@ abstract class PromotionChecks extends LeaseChecks {
             "two is claimed with " + held.token(),
             "fenced leads with " + held.token());
     assertThat(journal.get(2)).startsWith("fenced leads");
-    Claim claim = one.claims().get(0);
+    Claim claim = one.claims().getFirst();
     assertThat(claim.space()).isEqualTo(held.space());
     assertThat(claim.grant()).isEqualTo(held.grant());
     assertThat(claim.remaining().get()).isPositive();
@@ -59,7 +59,7 @@ abstract class PromotionChecks extends LeaseChecks {
         new RecordingFence(
             "broken",
             journal,
-            claim -> {
+            _ -> {
               if (throwing.incrementAndGet() <= 2) {
                 throw new IllegalStateException("the store is unavailable");
               }
@@ -120,7 +120,7 @@ abstract class PromotionChecks extends LeaseChecks {
   }
 
   final RecordingFence fence(String name) {
-    return new RecordingFence(name, journal, claim -> {});
+    return new RecordingFence(name, journal, _ -> {});
   }
 
   final boolean isPromoted(Coordinator client, Leadership leadership) {

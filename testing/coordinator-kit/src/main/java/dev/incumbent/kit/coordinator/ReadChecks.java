@@ -56,7 +56,7 @@ abstract class ReadChecks extends HandOverChecks {
     List<ElectionName> all = List.of(otherElection("a"), otherElection("b"), otherElection("c"));
     for (ElectionName name : all) {
       Contender contender = contender("leader");
-      campaign(client(name.value()), name, contender, config -> {});
+      campaign(client(name.value()), name, contender, _ -> {});
       awaitLead(contender, 1);
     }
     Elections.Page first = page(elections, "");

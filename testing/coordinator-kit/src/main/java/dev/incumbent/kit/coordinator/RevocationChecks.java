@@ -104,7 +104,7 @@ abstract class RevocationChecks extends DegradedChecks {
   }
 
   private Consumer<CampaignConfig.Builder> fenced() {
-    return config -> config.fencedBy(new RecordingFence("the fence", journal, claim -> {}));
+    return config -> config.fencedBy(new RecordingFence("the fence", journal, _ -> {}));
   }
 
   /** Elects "fenced" with a lease that outlasts the check, and queues "next" behind it. */

@@ -57,7 +57,7 @@ abstract class TokenChecks extends CoordinatorFixture {
     await("the end of work that returns", campaign(client, first).finished());
     restart.run();
     assertTokensIncrease(
-        List.of(first.led().get(0), lead(shortLeaseClient("two"), contender("second"))));
+        List.of(first.led().getFirst(), lead(shortLeaseClient("two"), contender("second"))));
   }
 
   @Test
@@ -100,6 +100,6 @@ abstract class TokenChecks extends CoordinatorFixture {
         .doesNotHaveDuplicates()
         .isSorted();
     assertThat(grants).extracting(Leadership::grant).doesNotHaveDuplicates();
-    assertThat(grants).extracting(Leadership::space).containsOnly(grants.get(0).space());
+    assertThat(grants).extracting(Leadership::space).containsOnly(grants.getFirst().space());
   }
 }

@@ -19,7 +19,7 @@ final class WorkGate {
       try {
         pass();
         passed = true;
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         // Interrupts violate C-4, which another check covers.
       }
     }

@@ -46,8 +46,7 @@ final class KitCandidate implements LeaderTask {
   void campaign() {
     if (!closed) {
       Candidacy candidacy = client.campaign(config, this);
-      CompletionStage<?> _ =
-          candidacy.finished().whenCompleteAsync((reason, failure) -> campaign());
+      CompletionStage<?> _ = candidacy.finished().whenCompleteAsync((_, _) -> campaign());
     }
   }
 
@@ -93,7 +92,7 @@ final class KitCandidate implements LeaderTask {
           .flatMap(found -> found.view().holder())
           .filter(holder -> holder.token().value() == leader.token())
           .isPresent();
-    } catch (CompletionException e) {
+    } catch (CompletionException _) {
       return false;
     }
   }

@@ -110,7 +110,7 @@ final class KitElection implements AutoCloseable {
           timeline.after(from).ifPresent(found::add);
           return !found.isEmpty();
         });
-    return found.get(0);
+    return found.getFirst();
   }
 
   /** Waits until every candidate has read this leadership from the store, or it has ended. */

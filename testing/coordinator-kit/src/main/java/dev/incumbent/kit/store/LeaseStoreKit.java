@@ -178,7 +178,7 @@ public abstract class LeaseStoreKit extends SubscriptionChecks {
         try {
           long version = store.version(ORDERS);
           written += store.set(ORDERS, version, record(version + 1, "x")) ? 1 : 0;
-        } catch (UnavailableException e) {
+        } catch (UnavailableException _) {
           // The write was certainly not applied, so it is safe to retry.
         }
       }
@@ -276,7 +276,7 @@ public abstract class LeaseStoreKit extends SubscriptionChecks {
       List<String> page = store.names("", "", PAGE);
       while (!page.isEmpty() && listed.size() <= NAMES.size()) {
         listed.addAll(page);
-        page = store.names("", page.get(page.size() - 1), PAGE);
+        page = store.names("", page.getLast(), PAGE);
       }
       assertThat(listed).as("all pages").containsExactlyInAnyOrderElementsOf(NAMES);
     }
@@ -458,12 +458,12 @@ public abstract class LeaseStoreKit extends SubscriptionChecks {
           .as("the result of a write with the current version")
           .isTrue();
       return true;
-    } catch (UnavailableException e) {
+    } catch (UnavailableException _) {
       assertThat(direct.version(ORDERS))
           .as("the version after a write that was reported as not applied")
           .isEqualTo(version);
       return false;
-    } catch (OutcomeUnknownException e) {
+    } catch (OutcomeUnknownException _) {
       // On a busy machine, the write may be applied after the call has timed out.
       boolean _ = new Patience(SHORT_CALL).sees(() -> direct.version(ORDERS) > version);
       return false;
@@ -614,7 +614,7 @@ public abstract class LeaseStoreKit extends SubscriptionChecks {
     underTest.requireClosing();
     try (TcpProxy proxy = underTest.newProxy()) {
       try (StoreClient store = underTest.open(proxy, StoreUnderTest.LONG_CALL)) {
-        store.store().onChange(election -> {});
+        store.store().onChange(_ -> {});
         assertThat(store.set(ORDERS, 0, record(1, "first"))).isTrue();
         assertThat(store.read(ORDERS)).isPresent();
       }

@@ -21,7 +21,7 @@ final class OwnLockRecorder implements LivenessLocks.Owner {
                 () -> new TestAbortedException("skipped for a store without liveness locks"));
     OwnLockRecorder recorder = new OwnLockRecorder();
     locks.onOwnLock(recorder);
-    store.onChange(election -> {});
+    store.onChange(_ -> {});
     locks.requestOwnLock();
     return recorder;
   }

@@ -39,7 +39,7 @@ public interface StoreServer {
       int port = ThreadLocalRandom.current().nextInt(12_000, 32_000);
       try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         return socket.getLocalPort();
-      } catch (BindException e) {
+      } catch (BindException _) {
         // The port is in use; try another.
       }
     }

@@ -118,7 +118,7 @@ public final class TcpProxy implements AutoCloseable {
       while (true) {
         connect(listener.accept());
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The listener was closed.
     }
   }
@@ -132,7 +132,7 @@ public final class TcpProxy implements AutoCloseable {
       Link link = new Link(client, new Socket(InetAddress.getLoopbackAddress(), target));
       links.add(link);
       link.begin();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The server is not listening yet.
       client.close();
     }
@@ -184,7 +184,7 @@ public final class TcpProxy implements AutoCloseable {
           }
         }
         end(to);
-      } catch (IOException | InterruptedException e) {
+      } catch (IOException | InterruptedException _) {
         if (!silent && !stranded) {
           reset();
         }
@@ -205,7 +205,7 @@ public final class TcpProxy implements AutoCloseable {
       try {
         client.setSoLinger(true, 0);
         server.setSoLinger(true, 0);
-      } catch (IOException e) {
+      } catch (IOException _) {
         // The sockets are already closed.
       }
       close();
@@ -221,7 +221,7 @@ public final class TcpProxy implements AutoCloseable {
   private static void closeQuietly(Socket socket) {
     try {
       socket.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The socket is unusable either way.
     }
   }
@@ -237,7 +237,7 @@ public final class TcpProxy implements AutoCloseable {
     cut = true;
     try {
       listener.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // No further connection is accepted either way.
     }
     links.forEach(Link::close);

@@ -156,7 +156,7 @@ final class CounterProcesses implements AutoCloseable {
    */
   void assertThatNoFencedUpdateIsLost() throws Exception {
     for (ChildProcess process : started) {
-      var unused = process.crash();
+      var _ = process.crash();
       Await.answer(process.onSilence());
     }
     assertThat(lostUpdates("fenced")).as("lost updates").isZero();
@@ -180,7 +180,7 @@ final class CounterProcesses implements AutoCloseable {
   }
 
   private long number(String query) throws SQLException {
-    return Long.parseLong(column(query).get(0));
+    return Long.parseLong(column(query).getFirst());
   }
 
   private List<String> column(String query) throws SQLException {

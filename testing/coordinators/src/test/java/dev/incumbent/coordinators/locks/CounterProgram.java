@@ -120,7 +120,7 @@ final class CounterProgram {
 
     void run() {
       try {
-        var unused = locks.call(key, WAIT, this::increment);
+        var _ = locks.call(key, WAIT, this::increment);
         report("returned");
       } catch (IncumbentException | SQLException | InterruptedException e) {
         report("threw " + e.getClass().getSimpleName());

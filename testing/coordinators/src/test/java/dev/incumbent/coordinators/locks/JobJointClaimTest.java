@@ -67,11 +67,7 @@ final class JobJointClaimTest extends JointClaimFixture {
               .build();
       for (int i = 0; i < 3; i++) {
         Await.answer(
-            a.incumbent
-                .coordinator()
-                .campaign(campaign, it -> {})
-                .finished()
-                .toCompletableFuture());
+            a.incumbent.coordinator().campaign(campaign, _ -> {}).finished().toCompletableFuture());
         assertThat(sql("SELECT FROM incumbent_fence WHERE scope = '" + name + "'")).isTrue();
         assertThat(isJoint(name)).as(name).isFalse();
       }
@@ -129,7 +125,7 @@ final class JobJointClaimTest extends JointClaimFixture {
   @Test
   void s14_admitsTheAttemptToAProtectedTable() throws Exception {
     sql(TableProtection.of("entry").job("job").sql());
-    var unused = joinedScheduler();
+    var _ = joinedScheduler();
   }
 
   @Test
@@ -140,7 +136,7 @@ final class JobJointClaimTest extends JointClaimFixture {
     PGSimpleDataSource source = new PGSimpleDataSource();
     source.setUrl(server.url(proxy.port()) + "&prepareThreshold=0");
     Scheduler a = new Scheduler(new Replica(source, WAIT)).joined();
-    long earlier = a.jobs.history("job", 1).get(0).number();
+    long earlier = a.jobs.history("job", 1).getFirst().number();
     proxy.swallowRepliesTo("claimed AS");
     a.jobs.runNow("job");
     Await.until(() -> sql(HELD));
@@ -196,13 +192,13 @@ final class JobJointClaimTest extends JointClaimFixture {
         JobDefinition.onRequest(job),
         run -> {
           started.complete(run);
-          boolean unused = resumed.join();
+          boolean _ = resumed.join();
           // The lost lease interrupts it, and a pool then refuses to wait for a connection.
           Thread.interrupted();
           try {
             sql(old.database, "INSERT INTO entry VALUES (-1)");
             rejected.complete(false);
-          } catch (IncumbentException e) {
+          } catch (IncumbentException _) {
             rejected.complete(true);
           } catch (SQLException | RuntimeException e) {
             rejected.completeExceptionally(e);
@@ -287,7 +283,7 @@ final class JobJointClaimTest extends JointClaimFixture {
     Replica replica = new Replica(pool(server.url()), SHORT_TTL);
     Scheduler a = new Scheduler(replica).joined();
     AtomicInteger leaderships = new AtomicInteger();
-    var unused =
+    var _ =
         replica.incumbent.lead(
             "service",
             LeadOptions.defaults().fencedBy(replica.database.fence()),
@@ -366,7 +362,7 @@ final class JobJointClaimTest extends JointClaimFixture {
           jobs.history(job, 1).stream()
               .anyMatch(it -> it.number() >= number && it.state() == RunState.SUCCEEDED));
       Await.until(() -> !sql(HELD + " AND election = 'job/" + job + "'"));
-      return jobs.history(job, 1).get(0);
+      return jobs.history(job, 1).getFirst();
     }
 
     boolean runsJointly(String job) throws SQLException {

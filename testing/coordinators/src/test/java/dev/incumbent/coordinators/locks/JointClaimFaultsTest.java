@@ -42,7 +42,7 @@ final class JointClaimFaultsTest extends JointClaimFixture {
   void s4_theBodyWaitsForAStandbyThatDidNotConfirmTheCommit(int key) throws Exception {
     Replica a = joined();
     requireStandby("absent");
-    FutureTask<Boolean> call = async(() -> a.locks.call(key, WAIT, it -> true));
+    FutureTask<Boolean> call = async(() -> a.locks.call(key, WAIT, _ -> true));
     String confirms = " AND query LIKE '%emit_message%'";
     Await.until(() -> {
       sql("SELECT pg_cancel_backend(pid)" + WAITERS + confirms.replace("LIKE", "NOT LIKE"));
@@ -85,7 +85,7 @@ final class JointClaimFaultsTest extends JointClaimFixture {
     Replica next = joined();
     Replica frozen = joined();
     Connection open = frozen.locks.call(0, WAIT, it -> begin(claimOf(it, "public") + " FOR SHARE"));
-    boolean survived = next.locks.call(0, WAIT, it -> open.isValid(0));
+    boolean survived = next.locks.call(0, WAIT, _ -> open.isValid(0));
     assertThat(survived).isFalse();
   }
 

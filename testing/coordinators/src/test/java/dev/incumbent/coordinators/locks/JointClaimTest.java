@@ -35,11 +35,11 @@ final class JointClaimTest extends JointClaimFixture {
     AtomicInteger key = new AtomicInteger();
     Await.until(() -> a.writesJointly(key.incrementAndGet()));
     var named = Locks.builder(a.incumbent, "report").fencedBy(a.database.fence()).buildNamed();
-    Await.until(() -> named.call(WAIT, it -> isJoint("report")));
+    Await.until(() -> named.call(WAIT, _ -> isJoint("report")));
 
     // The same election and fence, but not a lock.
     CompletableFuture<Boolean> led = new CompletableFuture<>();
-    var unused =
+    var _ =
         a.incumbent.lead(
             "report",
             LeadOptions.defaults().fencedBy(a.database.fence()),
@@ -119,7 +119,7 @@ final class JointClaimTest extends JointClaimFixture {
     sql("TRUNCATE entry");
     try {
       a.write(0);
-    } catch (IncumbentException e) {
+    } catch (IncumbentException _) {
       assertThat(sql("SELECT FROM entry")).isFalse();
     }
     assertThat(sql("SELECT FROM tenant.incumbent_fence WHERE token = " + a.write(0))).isTrue();

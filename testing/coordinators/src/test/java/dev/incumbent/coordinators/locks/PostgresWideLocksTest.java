@@ -94,7 +94,7 @@ final class PostgresWideLocksTest {
 
     long lock(Duration wait, LockBody<Long, Exception> body) throws Exception {
       LockBody<Long, Exception> inner =
-          groups.size() == 1 ? body : outer -> groups.get(1).call(KEY, wait, body);
+          groups.size() == 1 ? body : _ -> groups.get(1).call(KEY, wait, body);
       return groups.get(0).call(KEY, wait, inner);
     }
 
@@ -140,7 +140,7 @@ final class PostgresWideLocksTest {
     during.assertExcludes(after);
     after.assertExcludes(during);
     // Without the middle step, both hold the key.
-    before.lock(WAIT, lock -> onAnotherThread(() -> after.lock(WAIT, after::write)));
+    before.lock(WAIT, _ -> onAnotherThread(() -> after.lock(WAIT, after::write)));
 
     execute(server.url(), TableProtection.of("payment").locks("new").sql());
     before.assertCannotWrite();
@@ -200,7 +200,7 @@ final class PostgresWideLocksTest {
         held -> {
           server.stop();
           return onAnotherThread(
-              () -> other.call(KEY, WAIT, next -> overlap.complete(held.remaining())));
+              () -> other.call(KEY, WAIT, _ -> overlap.complete(held.remaining())));
         };
     assertThatThrownBy(() -> holder.call(KEY, WAIT, failOver))
         .isInstanceOf(LockExpiredException.class);

@@ -274,11 +274,11 @@ final class SurvivingLeaderTest extends OutageFixture {
     AtomicInteger runs = new AtomicInteger();
     leader.pool.setMaximumPoolSize(10);
     Jobs jobs = closeLater(Jobs.builder(leader.incumbent, leader.data).build());
-    jobs.schedule(JobDefinition.onRequest("report"), run -> runs.incrementAndGet());
+    jobs.schedule(JobDefinition.onRequest("report"), _ -> runs.incrementAndGet());
     leader.isolate();
 
     Await.until(() -> jobs.runNow("report"));
-    assertThatThrownBy(() -> locks.call("key", Duration.ofSeconds(1), it -> runs.incrementAndGet()))
+    assertThatThrownBy(() -> locks.call("key", Duration.ofSeconds(1), _ -> runs.incrementAndGet()))
         .isInstanceOf(IncumbentException.class);
     leader.assertKeepsWriting();
     assertThat(runs).hasValue(0);

@@ -47,10 +47,10 @@ final class FreshRedisTest {
       assertThat(call(lock, wait)).isEqualTo("ran");
 
       long startNanos = System.nanoTime();
-      var unused =
+      var _ =
           lock.call(
               Duration.ofSeconds(5),
-              held ->
+              _ ->
                   assertThatThrownBy(() -> call(rival, wait))
                       .isInstanceOf(LockTimeoutException.class));
       assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(wait.plusSeconds(4));
@@ -62,7 +62,7 @@ final class FreshRedisTest {
   }
 
   private static String call(NamedLock lock, Duration wait) throws InterruptedException {
-    return lock.call(wait, held -> "ran");
+    return lock.call(wait, _ -> "ran");
   }
 
   @Test

@@ -263,7 +263,7 @@ final class CrashDetectionTest extends CrashFixture {
     pooled.detectCrashesIn(pooler);
 
     Await.until(() -> !pooled.coordinator().problems().isEmpty());
-    Leading.awaitRenewal(direct.led.get(0));
+    Leading.awaitRenewal(direct.led.getFirst());
 
     assertThat(pooled.coordinator().problems())
         .singleElement()
@@ -295,10 +295,10 @@ final class CrashDetectionTest extends CrashFixture {
   void l11_aResetDuringAnOutageEndsNothing() throws Exception {
     Member leader = leader(true);
     Member standby = standby(true);
-    Leading.awaitRenewal(leader.led.get(0));
+    Leading.awaitRenewal(leader.led.getFirst());
     standby.toCoordinator.cut();
     leader.toCoordinator.cut();
-    Outages.awaitSurviving(leader.incumbent.coordinator(), leader.led.get(0));
+    Outages.awaitSurviving(leader.incumbent.coordinator(), leader.led.getFirst());
 
     leader.toDatabase.reset();
     leader.assertKeepsLeading();
@@ -448,7 +448,7 @@ final class CrashDetectionTest extends CrashFixture {
         closeLater(Jobs.builder(member.incumbent, member.data).candidate(member.name).build());
     jobs.scheduleTransactional(
         JobDefinition.onRequest(election),
-        (run, connection) -> {
+        (_, connection) -> {
           try (var statement = connection.createStatement()) {
             statement.execute("INSERT INTO " + election + " VALUES ('" + member.name + "')");
           }

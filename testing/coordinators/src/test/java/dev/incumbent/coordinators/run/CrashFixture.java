@@ -142,7 +142,7 @@ abstract class CrashFixture {
     Member campaign(String in, boolean survives) {
       LeadOptions options =
           LeadOptions.defaults().candidate(name).fencedBy(data.fence()).fastFailover();
-      var unused =
+      var _ =
           incumbent.lead(
               in,
               survives ? options.surviveOutages(Duration.ofMinutes(5)) : options,
@@ -178,7 +178,7 @@ abstract class CrashFixture {
               + " AND pid IN (SELECT pid FROM pg_locks WHERE locktype = 'advisory')";
       Await.until(name + " holds its lock", () -> sql(lock));
       for (int i = 0; i < 3; i++) {
-        Leading.awaitRenewal(led.get(0));
+        Leading.awaitRenewal(led.getFirst());
       }
     }
 
@@ -195,7 +195,7 @@ abstract class CrashFixture {
 
     void write() throws Exception {
       CurrentLeadership.call(
-          led.get(0),
+          led.getFirst(),
           () -> {
             try (Connection connection = data.getConnection();
                 Statement statement = connection.createStatement()) {
@@ -205,7 +205,7 @@ abstract class CrashFixture {
     }
 
     void assertKeepsLeading() throws Exception {
-      assertThat(led.get(0).stopSignal().await(Duration.ofSeconds(2))).isFalse();
+      assertThat(led.getFirst().stopSignal().await(Duration.ofSeconds(2))).isFalse();
       assertThat(ends(election)).isEmpty();
     }
 

@@ -28,7 +28,7 @@ final class CrashProgram {
     }
     LeadOptions options =
         LeadOptions.defaults().candidate(arguments[3]).fencedBy(data.fence()).fastFailover();
-    var unused =
+    var _ =
         incumbent.lead(
             arguments[2],
             Boolean.parseBoolean(arguments[5])

@@ -47,7 +47,7 @@ final class JobLog {
     int known = notes().size();
     await(() -> notes().size() > known, () -> "a job runs; " + said(replicas));
     List<Note> notes = notes();
-    String name = notes.get(notes.size() - 1).name();
+    String name = notes.getLast().name();
     return replicas.stream().filter(it -> it.name().equals(name)).findFirst().orElseThrow();
   }
 

@@ -159,7 +159,7 @@ final class MixedJobTableTest {
 
     List<Long> ticks = effects("tick").stream().sorted().toList();
     assertThat(ticks)
-        .isEqualTo(Stream.iterate(ticks.get(0), it -> it + 2_000).limit(ticks.size()).toList());
+        .isEqualTo(Stream.iterate(ticks.getFirst(), it -> it + 2_000).limit(ticks.size()).toList());
     assertThat(effects("later")).isEmpty();
     assertThat(directory.resolve("key1")).hasContent("pay@2026-01-31T03:00:00Z#1");
     assertThat(directory.resolve("key2")).hasSameTextualContentAs(directory.resolve("key1"));

@@ -180,7 +180,7 @@ final class RollingUpgradeTest {
     private static <T> Optional<T> answer(CompletableFuture<T> call) {
       try {
         return Optional.of(call.get());
-      } catch (ExecutionException | InterruptedException e) {
+      } catch (ExecutionException | InterruptedException _) {
         return Optional.empty();
       }
     }
@@ -193,7 +193,7 @@ final class RollingUpgradeTest {
 
   private static Leadership lead(Coordinator client) throws Exception {
     CompletableFuture<Leadership> leads = new CompletableFuture<>();
-    Candidacy unused =
+    Candidacy _ =
         client.campaign(
             CampaignConfig.of(new ElectionName("orders"), new CandidateName("writer")).build(),
             leadership -> {
@@ -247,7 +247,7 @@ final class RollingUpgradeTest {
               http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString()))
           .filter(response -> response.statusCode() == 200)
           .map(HttpResponse::body);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

@@ -39,7 +39,7 @@ public final class ThreeServers implements StoreServer {
 
   @Override
   public int port() {
-    return ports.get(0);
+    return ports.getFirst();
   }
 
   @Override
@@ -75,8 +75,8 @@ public final class ThreeServers implements StoreServer {
 
   @Override
   public void restart() throws IOException {
-    processes.get(0).destroy();
-    processes.get(0).onExit().join();
+    processes.getFirst().destroy();
+    processes.getFirst().onExit().join();
     processes.set(0, launch(0));
     awaitReady(0);
   }

@@ -109,7 +109,8 @@ final class TwentyHostsTest {
     }
     List<String> runs = Files.readAllLines(folder.resolve("runs"));
     assertThat(runs).hasSize(1);
-    assertThat(hosts).allSatisfy(host -> assertSaidLittle(host, host.name().equals(runs.get(0))));
+    assertThat(hosts)
+        .allSatisfy(host -> assertSaidLittle(host, host.name().equals(runs.getFirst())));
   }
 
   private Host start(String name, String uri) throws IOException {

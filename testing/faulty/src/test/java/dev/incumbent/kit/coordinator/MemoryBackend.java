@@ -228,7 +228,7 @@ final class MemoryBackend implements AutoCloseable {
           .filter(held ->
               held.by().revocation() == Revocation.ON_SUSPICION
                   || defect == CoordinatorDefect.IGNORES_THE_REVOCATION_POLICY)
-          .ifPresent(held -> elector.end(state, reason, Optional.empty()));
+          .ifPresent(_ -> elector.end(state, reason, Optional.empty()));
     }
   }
 

@@ -144,7 +144,7 @@ final class MemoryCoordinator implements Coordinator {
       try {
         connection.run(call);
         return;
-      } catch (IncumbentException e) {
+      } catch (IncumbentException _) {
         LockSupport.parkNanos(1_000_000);
       }
     }
@@ -184,7 +184,7 @@ final class MemoryCoordinator implements Coordinator {
         renewed(sentAt);
       }
       candidacies.stream().filter(c -> !c.isFinished()).forEach(c -> c.step(synced));
-    } catch (IncumbentException e) {
+    } catch (IncumbentException _) {
       candidacies.forEach(MemoryCandidacy::stepDisconnected);
     }
   }
@@ -319,7 +319,7 @@ final class MemoryCoordinator implements Coordinator {
     left = true;
     try {
       connection.run(() -> backend.closeSession(session));
-    } catch (IncumbentException e) {
+    } catch (IncumbentException _) {
       // The session expires with its lease instead.
     }
     reachability.set(State.CLOSED);
@@ -329,7 +329,7 @@ final class MemoryCoordinator implements Coordinator {
   public List<WorkProblem> problems() {
     return candidacies.stream()
         .filter(it -> it.isOverdue() && defect() != CoordinatorDefect.HIDES_OVERDUE_REQUESTS)
-        .map(it -> new WorkProblem(WorkProblem.Kind.SLOW, "coordinator", "a campaign is overdue"))
+        .map(_ -> new WorkProblem(WorkProblem.Kind.SLOW, "coordinator", "a campaign is overdue"))
         .toList();
   }
 }

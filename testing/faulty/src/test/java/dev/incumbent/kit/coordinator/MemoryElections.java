@@ -130,7 +130,7 @@ final class MemoryElections implements Elections {
               client.backend().revoke(client.normalized(election), token);
               return token;
             })
-        .thenAccept(noted -> {});
+        .thenAccept(_ -> {});
   }
 
   @Override
@@ -140,7 +140,7 @@ final class MemoryElections implements Elections {
               client.backend().operate(client.normalized(election), act, client.label());
               return act;
             })
-        .thenAccept(noted -> {});
+        .thenAccept(_ -> {});
   }
 
   @Override
@@ -150,7 +150,7 @@ final class MemoryElections implements Elections {
               client.backend().remove(client.normalized(election));
               return election;
             })
-        .thenAccept(removed -> {});
+        .thenAccept(_ -> {});
   }
 
   @Override

@@ -21,7 +21,7 @@ final class MemoryFencing {
               try {
                 step.action().fence(target);
                 done.complete(true);
-              } catch (Throwable t) {
+              } catch (Throwable _) {
                 done.complete(false);
               }
             });

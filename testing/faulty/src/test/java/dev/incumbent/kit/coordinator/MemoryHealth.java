@@ -68,7 +68,7 @@ final class MemoryHealth {
     try {
       config.check().check();
       result = Optional.of(true);
-    } catch (Throwable t) {
+    } catch (Throwable _) {
       result = Optional.of(false);
     }
   }

@@ -114,7 +114,7 @@ final class MemoryLeadershipRunner implements Runnable {
       } else {
         state = State.FAILED;
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
       if (state != State.FAILED || client.defect() != CoordinatorDefect.RELEASES_NO_FAILED_CLAIM) {
@@ -163,7 +163,7 @@ final class MemoryLeadershipRunner implements Runnable {
     try {
       if (client.defect() == CoordinatorDefect.DOES_NOT_AWAIT_STAGES
           && task instanceof AsyncLeaderTask async) {
-        var unused = async.begin(leadership);
+        var _ = async.begin(leadership);
       } else {
         task.lead(leadership);
       }
@@ -188,7 +188,7 @@ final class MemoryLeadershipRunner implements Runnable {
   private void callEnded(EndReason reason, boolean again) {
     try {
       client.locked(CoordinatorDefect.LOCKS_THE_END, () -> task.ended(leadership, reason));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       if (again && client.defect() == CoordinatorDefect.RETRIES_ENDED_IF_IT_THROWS) {
         callEnded(reason, false);
       }
@@ -259,9 +259,9 @@ final class MemoryLeadershipRunner implements Runnable {
     } catch (StaleTokenException e) {
       refused = OptionalLong.of(Long.parseLong(e.failure().allowed()));
       return client.defect() == CoordinatorDefect.IGNORES_REJECTED_CLAIMS;
-    } catch (IncumbentException e) {
+    } catch (IncumbentException _) {
       return client.defect() == CoordinatorDefect.IGNORES_REJECTED_CLAIMS;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       return client.defect() == CoordinatorDefect.IGNORES_FAILED_CLAIMS;
     }
   }

@@ -25,7 +25,7 @@ final class MemoryOperatorActions {
     String what =
         act.<String>match(
             pause -> pause(state, true),
-            resume -> pause(state, false),
+            _ -> pause(state, false),
             retire -> retire(state, retire.fence()),
             forget -> forget(state, forget.token()),
             dead -> confirmDead(state, dead.token()),

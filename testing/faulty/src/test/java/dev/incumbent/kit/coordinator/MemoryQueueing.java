@@ -74,7 +74,7 @@ final class MemoryQueueing {
         && client.defect() != CoordinatorDefect.IGNORES_PREFERENCES) {
       try {
         client.backend().requestHandOver(config.election(), config.candidate());
-      } catch (IncumbentException e) {
+      } catch (IncumbentException _) {
         // The election is paused or vacant, so keep waiting.
         preference.refused();
       }

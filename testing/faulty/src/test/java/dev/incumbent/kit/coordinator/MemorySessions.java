@@ -30,7 +30,7 @@ final class MemorySessions {
   }
 
   void restartLeases(long now) {
-    sessions.replaceAll((id, session) -> new Session(session.ttlNanos, now, now));
+    sessions.replaceAll((_, session) -> new Session(session.ttlNanos, now, now));
   }
 
   void end(SessionId id) {

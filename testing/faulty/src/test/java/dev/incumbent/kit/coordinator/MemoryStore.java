@@ -42,7 +42,7 @@ final class MemoryStore implements FencedStore {
   /** Applies the write once, unless a defect repeats it. */
   private void tryUntilAnswered(CompletableFuture<Long> answer, Supplier<Long> change) {
     boolean waited = client.connection.isCut();
-    boolean unused =
+    boolean _ =
         client.backend().scheduler.becomesTrue(TIMEOUT_NANOS, () -> !client.connection.isCut());
     try {
       long version = client.connection.call(change);

@@ -33,7 +33,7 @@ final class SchedulingHeartbeat {
           beats = PONG.take();
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -43,7 +43,7 @@ final class SchedulingHeartbeat {
       while (true) {
         PONG.put(PING.take());
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

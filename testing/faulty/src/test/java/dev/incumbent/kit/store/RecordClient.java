@@ -94,7 +94,7 @@ class RecordClient implements LeaseStore, LivenessLocks {
         };
     this.connections = new RecordConnections(port, timeout, password);
     if (defect == StoreDefect.CONNECTS_WHEN_IT_IS_OPENED) {
-      String unused = clusterId();
+      String _ = clusterId();
     }
   }
 
@@ -344,7 +344,7 @@ class RecordClient implements LeaseStore, LivenessLocks {
           }
         };
     long key = ThreadLocalRandom.current().nextLong();
-    var unused = lockRequest.thenRun(() -> connections.hold(key, () -> owner.acquired(key), lost));
+    var _ = lockRequest.thenRun(() -> connections.hold(key, () -> owner.acquired(key), lost));
   }
 
   @Override

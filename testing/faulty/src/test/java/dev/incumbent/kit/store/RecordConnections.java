@@ -119,7 +119,7 @@ final class RecordConnections {
         watching = Optional.of(socket);
         new RecordMessage().request(RecordServer.Request.WATCH).sendTo(socket.getOutputStream());
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        var unused = in.readBoolean();
+        var _ = in.readBoolean();
         subscribed.run();
         while (!closed) {
           changed.accept(new ElectionName(in.readUTF()));
@@ -127,7 +127,7 @@ final class RecordConnections {
             return;
           }
         }
-      } catch (IOException e) {
+      } catch (IOException _) {
         pause();
       }
     }
@@ -152,7 +152,7 @@ final class RecordConnections {
         while (!closed && in.readBoolean()) {
           acquired.run();
         }
-      } catch (IOException e) {
+      } catch (IOException _) {
         lost.run();
         pause();
       }
@@ -162,7 +162,7 @@ final class RecordConnections {
   private static void pause() {
     try {
       TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -177,7 +177,7 @@ final class RecordConnections {
   private static void close(Socket socket) {
     try {
       socket.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The socket is unusable either way.
     }
   }

@@ -105,7 +105,7 @@ final class RecordServer implements StoreServer {
         }
         start(() -> serve(client));
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Stopped.
     }
   }
@@ -126,7 +126,7 @@ final class RecordServer implements StoreServer {
         answer(request, in, answer, out);
         answer.sendTo(out);
       }
-    } catch (IOException | InterruptedException e) {
+    } catch (IOException | InterruptedException _) {
       // The client is gone.
     } finally {
       clients.remove(client);

@@ -47,7 +47,7 @@ final class WatchingClient extends RecordClient implements RecordChannel {
 
     ReadingWatch start() {
       previous = read();
-      var unused = reader.onResubscribe(this::subscribed);
+      var _ = reader.onResubscribe(this::subscribed);
       reader.onChange(this::notified);
       return this;
     }
@@ -70,7 +70,7 @@ final class WatchingClient extends RecordClient implements RecordChannel {
     private Optional<Sighting> read() {
       try {
         return Optional.of(reader.sight(election));
-      } catch (IncumbentException e) {
+      } catch (IncumbentException _) {
         return Optional.empty();
       }
     }

@@ -46,7 +46,7 @@ abstract class ConfirmationChecks extends InterruptionChecks {
   private static Optional<Boolean> findAnswer(ConfirmingFence fence, Claim claim) {
     try {
       return Optional.of(fence.confirms(claim));
-    } catch (Exception e) {
+    } catch (Exception _) {
       return Optional.empty();
     }
   }

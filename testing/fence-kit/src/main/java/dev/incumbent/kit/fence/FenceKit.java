@@ -191,7 +191,7 @@ public abstract class FenceKit extends RaceChecks {
     write(current, "afterwards");
     assertThat(scope().effects())
         .as("the writes of the undisturbed leader")
-        .containsAll(scope().halfWrite().map(h -> Set.of("half-way")).orElse(Set.of()))
+        .containsAll(scope().halfWrite().map(_ -> Set.of("half-way")).orElse(Set.of()))
         .contains("afterwards");
   }
 
@@ -199,7 +199,7 @@ public abstract class FenceKit extends RaceChecks {
     start.await();
     try {
       claim(claim);
-    } catch (StaleTokenException e) {
+    } catch (StaleTokenException _) {
       // A claim with a larger token came first.
     }
   }
@@ -208,7 +208,7 @@ public abstract class FenceKit extends RaceChecks {
     try {
       half.run();
       return true;
-    } catch (Exception e) {
+    } catch (Exception _) {
       return false;
     }
   }
@@ -217,7 +217,7 @@ public abstract class FenceKit extends RaceChecks {
   private static void watchClaim(Future<?> future) throws Exception {
     try {
       future.get(WATCH_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (TimeoutException | ExecutionException e) {
+    } catch (TimeoutException | ExecutionException _) {
       // The claim is still waiting, or was rejected.
     }
   }

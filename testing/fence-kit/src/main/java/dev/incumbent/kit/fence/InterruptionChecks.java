@@ -27,7 +27,7 @@ abstract class InterruptionChecks extends ClaimChecks {
       assertThat(e.code().surelyNotApplied())
           .as("an applied write was reported as %s, which means that it was not applied", e.code())
           .isFalse();
-    } catch (Exception e) {
+    } catch (Exception _) {
       // The store's own error makes no statement about the outcome.
     }
     assertThat(lossy.applied().count("unconfirmed")).as("times the write was applied").isOne();

@@ -113,7 +113,7 @@ final class RacingWriters {
           rejected.add(effect);
         }
         return;
-      } catch (Exception e) {
+      } catch (Exception _) {
         // The store's own error: the outcome of this write is unknown.
         return;
       } finally {

@@ -109,8 +109,8 @@ class MemoryFence implements Fence {
   /** Writes once the store has taken the request. */
   final void writeAfter(Future<?> taken, Claim writer, String effect) throws Exception {
     try {
-      var unused = deadline(writer).await(taken);
-    } catch (TimeoutException e) {
+      var _ = deadline(writer).await(taken);
+    } catch (TimeoutException _) {
       throw Failure.of(FailureCode.OUTCOME_UNKNOWN, "no reply arrived").toException();
     }
     write(writer, effect);

@@ -179,7 +179,7 @@ final class RaceFaults {
     private void pause() {
       try {
         never.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

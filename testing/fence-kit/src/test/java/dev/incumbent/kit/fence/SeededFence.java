@@ -25,7 +25,7 @@ class SeededFence extends FenceKit {
     MemoryStorage storage = fence.storage;
     FenceUnderTest underTest =
         FenceUnderTest.of(MemoryStorage.SPACE, () -> fence, fence::write, () -> effects(storage))
-            .refusesWithoutToken((writer, effect) -> fence.writeWithoutToken(effect))
+            .refusesWithoutToken((_, effect) -> fence.writeWithoutToken(effect))
             .lostBy(() -> change(storage, () -> storage.lost = true))
             .obstructedBy(() -> obstruct(storage))
             .losesWriteReplies(fence::writeLosingTheReply, effect -> count(storage, effect))

@@ -83,7 +83,7 @@ final class Fabric8VersionsTest {
       for (int i = 0; i < 2; i++) {
         Semaphore led = new Semaphore(0);
         try (Incumbent incumbent = Incumbent.connect(args[0])) {
-          var unused = incumbent.lead("orders", leadership -> led.release());
+          var _ = incumbent.lead("orders", _ -> led.release());
           led.acquire();
         }
       }

@@ -94,7 +94,7 @@ public final class ApplicationPool {
       return own.getClass().getName().equals("dev.incumbent.fence.jdbc.FencedDataSource")
           ? (DataSource) OptionalTypes.read(own, "application").orElse(source)
           : source;
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return source;
     }
   }
@@ -134,7 +134,7 @@ public final class ApplicationPool {
       Object pool = unwrap(source, Product.HIKARI.className).orElse(null);
       Object result = pool == null ? null : call(pool, getter);
       return result == pool ? null : result;
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return null;
     }
   }
@@ -231,7 +231,7 @@ public final class ApplicationPool {
               && call(pool, "getHikariPoolMXBean.getLastConnectionFailure") instanceof Throwable it
           ? Optional.of(it)
           : Optional.empty();
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return Optional.empty();
     }
   }
@@ -244,7 +244,7 @@ public final class ApplicationPool {
             call(pool, "getConfiguration.connectionPoolConfiguration.connectionValidator");
         return Optional.ofNullable(validator.getClass().getEnclosingMethod())
             .filter(factory -> factory.getName().equals("defaultValidator"))
-            .map(it -> "connectionValidator to defaultValidatorWithTimeout");
+            .map(_ -> "connectionValidator to defaultValidatorWithTimeout");
       }
       // A query timeout needs a response from the server, so it does not end that wait.
       boolean isMissing =
@@ -253,8 +253,8 @@ public final class ApplicationPool {
                   .equals(true)
               && ((Integer) call(pool, "getValidationQueryTimeout") <= 0
                   || call(pool, "getValidationQuery") instanceof String);
-      return Optional.of("validationQueryTimeout, and no validationQuery").filter(it -> isMissing);
-    } catch (SQLException | RuntimeException e) {
+      return Optional.of("validationQueryTimeout, and no validationQuery").filter(_ -> isMissing);
+    } catch (SQLException | RuntimeException _) {
       return Optional.empty();
     }
   }

@@ -77,7 +77,7 @@ public final class DriverConnections {
               .map(Connection.class::cast)
               .findFirst()
               .orElse(outer);
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return outer;
     }
   }
@@ -93,7 +93,7 @@ public final class DriverConnections {
     try {
       ClassLoader pools = physical(connection).getClass().getClassLoader();
       return Class.forName(name, false, pools) != Class.forName(name);
-    } catch (ClassNotFoundException e) {
+    } catch (ClassNotFoundException _) {
       return false;
     }
   }
@@ -108,7 +108,7 @@ public final class DriverConnections {
     try {
       String getter = isOf(physical, MARIADB) ? "getThreadId" : "getId";
       return Optional.of(((Number) OptionalTypes.call(owner, getter)).longValue());
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return Optional.empty();
     }
   }
@@ -134,7 +134,7 @@ public final class DriverConnections {
       return aws.isPresent()
           && OptionalTypes.call(aws.get(), "getSessionStateService.resetStateEnabledSetting")
               .equals(true);
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return false;
     }
   }
@@ -222,7 +222,7 @@ public final class DriverConnections {
   private static boolean isClosed(Connection connection) {
     try {
       return connection.isClosed();
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return true;
     }
   }
@@ -232,7 +232,7 @@ public final class DriverConnections {
       return isUnpooled(physical)
           ? isOf(physical, MARIADB)
           : physical.getMetaData().getDriverName().contains("MariaDB");
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return true;
     }
   }

@@ -110,7 +110,7 @@ public final class MysqlHosts {
             TimeUnit.MINUTES.timedWait(this, users.isEmpty() ? 0 : 1);
           }
         }
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         synchronized (this) {
           isWatched = false;
         }
@@ -150,7 +150,7 @@ public final class MysqlHosts {
     this.firstHost = MysqlLogins.hosts(url).split(",", 2)[0];
     this.login = login;
     this.checkProperties = properties;
-    this.findings = FINDINGS.computeIfAbsent(MysqlLogins.hosts(url), it -> new Findings());
+    this.findings = FINDINGS.computeIfAbsent(MysqlLogins.hosts(url), _ -> new Findings());
   }
 
   /**

@@ -23,7 +23,7 @@ final class OptionalTypes {
           ? Optional.empty()
           : Optional.<Object>ofNullable(type.isInstance(wrapper) ? wrapper : wrapper.unwrap(type))
               .filter(type::isInstance);
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return Optional.empty();
     }
   }
@@ -35,7 +35,7 @@ final class OptionalTypes {
   private static Optional<Class<?>> load(String className) {
     try {
       return Optional.of(Class.forName(className, false, OptionalTypes.class.getClassLoader()));
-    } catch (ClassNotFoundException | LinkageError e) {
+    } catch (ClassNotFoundException | LinkageError _) {
       return Optional.empty();
     }
   }
@@ -47,7 +47,7 @@ final class OptionalTypes {
         if (field.getName().equals(name) && field.trySetAccessible()) {
           try {
             return Optional.ofNullable(field.get(owner));
-          } catch (IllegalAccessException e) {
+          } catch (IllegalAccessException _) {
             return Optional.empty();
           }
         }

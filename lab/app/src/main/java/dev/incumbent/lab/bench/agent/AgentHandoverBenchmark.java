@@ -70,7 +70,7 @@ public final class AgentHandoverBenchmark implements BenchmarkProcedure {
             clients.add(campaign(connect(servers), name, events));
           }
         }
-        return measure(run, clients.get(0), events);
+        return measure(run, clients.getFirst(), events);
       } finally {
         clients.forEach(Coordinator::close);
       }
@@ -113,7 +113,7 @@ public final class AgentHandoverBenchmark implements BenchmarkProcedure {
               .view()
               .queue();
       if (!queue.isEmpty()) {
-        return queue.get(0).candidate();
+        return queue.getFirst().candidate();
       }
     }
     throw new IllegalStateException("no candidate is waiting");
@@ -151,7 +151,7 @@ public final class AgentHandoverBenchmark implements BenchmarkProcedure {
         events.add(new WorkEvent(false, System.nanoTime()));
         reply = call(candidacy + "/stopped", "{\"token\":" + reply.get("token") + "}");
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The run is over, or it will fail because no further event arrives.
     }
   }

@@ -42,12 +42,12 @@ record AgentSystem(boolean usesAgents) implements ComparedSystem {
             coordinator,
             "--grace",
             "0s");
-    ChildProcess process = children.java("agent-" + port, JVM_OPTIONS, mainAndArgs, line -> {});
+    ChildProcess process = children.java("agent-" + port, JVM_OPTIONS, mainAndArgs, _ -> {});
     while (process.isAlive()) {
       try {
         new Socket(InetAddress.getLoopbackAddress(), port).close();
         return new Started(process, "http://" + address + "/v1/candidacies");
-      } catch (IOException e) {
+      } catch (IOException _) {
         TimeUnit.MILLISECONDS.sleep(50);
       }
     }

@@ -75,7 +75,7 @@ public final class FencedCounter {
   public boolean acceptsConnections() {
     try (Connection connection = newConnections.getConnection()) {
       return connection.isValid(1);
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       return false;
     }
   }

@@ -36,7 +36,7 @@ public final class PauseReporter {
         }
         previous = now;
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

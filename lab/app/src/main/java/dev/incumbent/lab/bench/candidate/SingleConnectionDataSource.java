@@ -32,7 +32,7 @@ final class SingleConnectionDataSource extends DriverDataSource {
         Proxy.newProxyInstance(
             Connection.class.getClassLoader(),
             new Class<?>[] {Connection.class},
-            (proxy, method, arguments) -> {
+            (_, method, arguments) -> {
               if (method.getName().equals("close")) {
                 return null;
               }

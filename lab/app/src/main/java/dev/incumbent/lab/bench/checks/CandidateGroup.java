@@ -66,7 +66,7 @@ public final class CandidateGroup {
     for (CandidateProcess candidate : workers) {
       for (CandidateProcess.Line line : candidate.lines()) {
         event(candidate.process(), line)
-            .ifPresent(e -> events.computeIfAbsent(election(line), x -> new ArrayList<>()).add(e));
+            .ifPresent(e -> events.computeIfAbsent(election(line), _ -> new ArrayList<>()).add(e));
       }
     }
     return events;

@@ -45,7 +45,7 @@ public final class CandidateGroupCheck {
         .forEach(leadership -> violations.add("nobody saw the grant of " + leadership));
     byElection(observed)
         .forEach((election, events) ->
-            all.computeIfAbsent(election, e -> new ArrayList<>()).addAll(events));
+            all.computeIfAbsent(election, _ -> new ArrayList<>()).addAll(events));
     List<HistoryEvent> common = new ArrayList<>(candidates.faultEvents());
     common.addAll(nodes);
     List<String> elections = List.copyOf(all.keySet());
@@ -75,9 +75,9 @@ public final class CandidateGroupCheck {
     Map<String, List<HistoryEvent>> byElection = new TreeMap<>();
     for (HistoryEvent event : observed) {
       if (event instanceof HistoryEvent.Granted granted) {
-        byElection.computeIfAbsent(granted.election(), e -> new ArrayList<>()).add(event);
+        byElection.computeIfAbsent(granted.election(), _ -> new ArrayList<>()).add(event);
       } else if (event instanceof HistoryEvent.Ended ended) {
-        byElection.computeIfAbsent(ended.election(), e -> new ArrayList<>()).add(event);
+        byElection.computeIfAbsent(ended.election(), _ -> new ArrayList<>()).add(event);
       }
     }
     return byElection;

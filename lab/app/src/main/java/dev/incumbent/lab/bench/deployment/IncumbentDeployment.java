@@ -44,7 +44,7 @@ public final class IncumbentDeployment extends RecordingDeployment {
         BenchProcesses.serverJvmOptions(BenchProcesses.SERVER_JVM_OPTIONS),
         candidateJvmOptions,
         revocation,
-        (children, coordinator) -> List.of());
+        (_, _) -> List.of());
   }
 
   public static IncumbentDeployment open(
@@ -71,9 +71,7 @@ public final class IncumbentDeployment extends RecordingDeployment {
         children,
         servers,
         new CandidateSetup(
-            BenchProcesses.CANDIDATE_JVM_OPTIONS,
-            Revocation.ON_SUSPICION,
-            (processes, coordinator) -> List.of()));
+            BenchProcesses.CANDIDATE_JVM_OPTIONS, Revocation.ON_SUSPICION, (_, _) -> List.of()));
   }
 
   private static IncumbentDeployment open(

@@ -65,7 +65,7 @@ public record IncumbentSystem(Revocation revocation, List<String> jvmOptions)
         BenchProcesses.serverJvmOptions(jvmOptions),
         BenchProcesses.CANDIDATE_JVM_OPTIONS,
         revocation,
-        (children, coordinator) -> List.of());
+        (_, _) -> List.of());
   }
 
   @Override

@@ -73,7 +73,7 @@ public record IncumbentVariant(
   private static boolean hasServer(String jar) {
     try (ZipFile zip = new ZipFile(jar)) {
       return zip.getEntry("dev/incumbent/cli/Main.class") != null;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -53,7 +53,7 @@ final class NodeMonitor implements AutoCloseable {
         poll();
         Thread.sleep(PERIOD_MILLIS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

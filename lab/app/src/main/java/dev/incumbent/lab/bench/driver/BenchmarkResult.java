@@ -36,7 +36,7 @@ public record BenchmarkResult(
   public record Measured(ComparedSystem system, Figure figure, List<String> violations) {}
 
   public Measured incumbent() {
-    return measured.get(0);
+    return measured.getFirst();
   }
 
   List<Measured> peers() {

@@ -49,7 +49,7 @@ final class ProcessUsage {
   private static Stream<String> lines(String file) {
     try {
       return Files.readAllLines(Path.of(file)).stream();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Stream.empty();
     }
   }

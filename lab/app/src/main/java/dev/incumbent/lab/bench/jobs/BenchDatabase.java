@@ -84,7 +84,7 @@ public final class BenchDatabase {
   }
 
   private ChildProcess start() throws InterruptedException {
-    ChildProcess started = children.start(command, NAME, line -> {});
+    ChildProcess started = children.start(command, NAME, _ -> {});
     if (Readiness.await(started::isAlive, () -> Readiness.acceptsJdbc(url(NAME)), TIMEOUT)) {
       return started;
     }
@@ -174,7 +174,7 @@ public final class BenchDatabase {
 
   /** The first value of a query's result; 0 for NULL. */
   public double number(String database, String query) {
-    return numbers(database, query).get(0);
+    return numbers(database, query).getFirst();
   }
 
   /** The first column of a query's result. */

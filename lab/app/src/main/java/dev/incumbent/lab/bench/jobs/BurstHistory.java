@@ -41,7 +41,7 @@ final class BurstHistory {
                   .map(it -> new ElectionName("job/" + it.name()))
                   .map(it -> CampaignConfig.of(it, new CandidateName("replica")))
                   .map(it -> it.fencedBy(fenced.fence()).build())
-                  .map(it -> incumbent.coordinator().campaign(it, leadership -> {}).finished())
+                  .map(it -> incumbent.coordinator().campaign(it, _ -> {}).finished())
                   .toList()
                   .forEach(it -> it.toCompletableFuture().join());
         }

@@ -25,7 +25,7 @@ public final class BurstReplica {
     for (BurstWorkload.BurstJob job : workload.jobs()) {
       jobs.scheduleTransactional(
           JobDefinition.of(job.name(), job.cron(), ZoneOffset.UTC),
-          (run, connection) -> job.run(connection));
+          (_, connection) -> job.run(connection));
     }
     return jobs;
   }

@@ -59,7 +59,7 @@ final class LatencyProxy implements AutoCloseable {
         Daemon.thread("latency-read", () -> forward(client, server, sent)).start();
         Daemon.thread("latency-read", () -> forward(server, client, () -> answered.set(1))).start();
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       close();
     }
   }
@@ -77,7 +77,7 @@ final class LatencyProxy implements AutoCloseable {
         byte[] data = Arrays.copyOf(buffer, n);
         runAfterDelay(writer, () -> to.getOutputStream().write(data));
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // A reset ends the connection as a close does.
     }
     runAfterDelay(writer, to);

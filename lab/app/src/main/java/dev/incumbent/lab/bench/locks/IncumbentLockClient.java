@@ -69,7 +69,7 @@ public final class IncumbentLockClient {
           locks.call(
               key,
               wait,
-              lock -> {
+              _ -> {
                 body.once();
                 return key;
               });

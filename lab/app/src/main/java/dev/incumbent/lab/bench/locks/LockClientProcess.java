@@ -149,6 +149,6 @@ final class LockClientProcess {
     long sum = (long) server.number(database, "SELECT sum(n) FROM counter");
     return Optional.of(
             "%s: the counters add up to %d after %d increments".formatted(name, sum, updates))
-        .filter(it -> sum != updates);
+        .filter(_ -> sum != updates);
   }
 }

@@ -134,7 +134,7 @@ public final class LocksBenchmark implements AutoCloseable {
     String locks = jars.split(File.pathSeparator, -1)[1];
     try (ZipFile jar = new ZipFile(locks)) {
       return jar.getEntry("dev/incumbent/locks/LockWidth.class") != null;
-    } catch (IOException e) {
+    } catch (IOException _) {
       throw CommandFailedException.badInput("--against '" + locks + "' is not a readable jar");
     }
   }
@@ -181,7 +181,7 @@ public final class LocksBenchmark implements AutoCloseable {
       Path classes = Path.of(jars + File.pathSeparator + own);
       systems.add(start(server, OTHER_VERSION + systems.size(), classes, main));
       if (!hasWideGroups(jars)) {
-        withoutWideGroups.add(systems.get(systems.size() - 1));
+        withoutWideGroups.add(systems.getLast());
       }
     }
     if (against.contains(REGISTRY)) {
@@ -315,7 +315,7 @@ public final class LocksBenchmark implements AutoCloseable {
     List<LockResult> measured = new ArrayList<>();
     for (LockCase test : cases) {
       List<LockClientProcess> systems = supporting(all, test);
-      List<Figure> rates = systems.stream().map(it -> Figure.in("per second")).toList();
+      List<Figure> rates = systems.stream().map(_ -> Figure.in("per second")).toList();
       AlternatingSlices slices =
           AlternatingSlices.measure(
               systems.size(), rounds, i -> systems.get(i).measure(test, millis, rates.get(i)));

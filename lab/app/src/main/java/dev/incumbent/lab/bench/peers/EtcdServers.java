@@ -66,7 +66,7 @@ public final class EtcdServers implements PeerServers {
   }
 
   private void start(int server) {
-    running.put(server, children.start(command(server), name(server), line -> {}));
+    running.put(server, children.start(command(server), name(server), _ -> {}));
   }
 
   @Override
@@ -185,7 +185,7 @@ public final class EtcdServers implements PeerServers {
       try (InputStream response = connection.getInputStream()) {
         return Optional.of(new String(response.readAllBytes(), StandardCharsets.UTF_8));
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

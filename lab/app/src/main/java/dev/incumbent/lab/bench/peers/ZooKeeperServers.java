@@ -70,7 +70,7 @@ final class ZooKeeperServers implements PeerServers {
 
   private void start(int server) {
     List<String> mainAndArgs = List.of(MAIN, file(server).toString());
-    running.put(server, children.javaOn(jar, name(server), jvmOptions, mainAndArgs, line -> {}));
+    running.put(server, children.javaOn(jar, name(server), jvmOptions, mainAndArgs, _ -> {}));
   }
 
   @Override
@@ -154,7 +154,7 @@ final class ZooKeeperServers implements PeerServers {
           .filter(line -> line.startsWith(prefix))
           .map(line -> line.substring(prefix.length()))
           .findFirst();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

@@ -158,8 +158,8 @@ public final class RegionsBenchmark {
 
   private static void cutPrimary(List<Host> hosts, boolean cut) {
     for (Host other : hosts.subList(1, hosts.size())) {
-      HostTraffic.cut(other, hosts.get(0), cut);
-      HostTraffic.cut(hosts.get(0), other, cut);
+      HostTraffic.cut(other, hosts.getFirst(), cut);
+      HostTraffic.cut(hosts.getFirst(), other, cut);
     }
   }
 
@@ -196,7 +196,7 @@ public final class RegionsBenchmark {
       threads.shutdownNow();
       try {
         var _ = threads.awaitTermination(1, TimeUnit.SECONDS);
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         interrupted = true;
       }
     }

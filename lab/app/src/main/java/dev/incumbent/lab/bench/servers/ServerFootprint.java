@@ -103,7 +103,7 @@ public record ServerFootprint(Map<Resource, Double> amounts) {
 
   /** The total size of the files with that prefix. A file may be deleted concurrently. */
   private static double bytes(Path directory, String prefix) throws IOException {
-    try (Stream<Path> all = Files.find(directory, 10, (path, attributes) -> isFile(path, prefix))) {
+    try (Stream<Path> all = Files.find(directory, 10, (path, _) -> isFile(path, prefix))) {
       double sum = 0;
       for (Path file : all.toList()) {
         sum += size(file);
@@ -119,7 +119,7 @@ public record ServerFootprint(Map<Resource, Double> amounts) {
   private static double size(Path file) throws IOException {
     try {
       return Files.size(file);
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       return 0;
     }
   }

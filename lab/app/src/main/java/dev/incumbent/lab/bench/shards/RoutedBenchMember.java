@@ -183,7 +183,7 @@ public final class RoutedBenchMember {
       var response =
           client.send(post(to + "/" + shard + "?forwarded"), HttpResponse.BodyHandlers.ofString());
       return new Reply(response.statusCode(), response.body());
-    } catch (ConnectException e) {
+    } catch (ConnectException _) {
       return new Reply(MISDIRECTED, "not listening");
     }
   }
@@ -200,7 +200,7 @@ public final class RoutedBenchMember {
       long value =
           shards.call(shard, () -> Objects.requireNonNull(counters.get(shard)).increment());
       return new Reply(200, address + " " + value);
-    } catch (NotOwnerException e) {
+    } catch (NotOwnerException _) {
       return new Reply(MISDIRECTED, "not the owner");
     }
   }

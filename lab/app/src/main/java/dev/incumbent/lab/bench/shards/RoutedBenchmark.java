@@ -113,7 +113,7 @@ public final class RoutedBenchmark implements BenchmarkProcedure {
         add("restart", load);
       }
 
-      Replica victim = next.get(0);
+      Replica victim = next.getFirst();
       List<Replica> survivors = next.subList(1, REPLICAS);
       try (RoutedLoad load = new RoutedLoad(ready)) {
         Thread.sleep(OVERLAP_MILLIS);

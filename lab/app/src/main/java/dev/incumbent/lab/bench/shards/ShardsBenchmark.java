@@ -212,7 +212,7 @@ public record ShardsBenchmark(
     }
     measureIdle(all, store, figure);
     List<Member> rest = all.subList(1, MEMBERS);
-    ChildProcess first = all.get(0).process;
+    ChildProcess first = all.getFirst().process;
     return settleOnly
         || (balance(rest, () -> first.say("drain"), figure.beside("one drains", "ms"))
             && balance(all, () -> first.say("join"), figure.beside("one joins", "ms"))

@@ -81,10 +81,10 @@ final class FencedSystem implements ComparedSystem {
   private static List<String> startDatabase(
       Path directory, ChildProcesses children, Coordinator coordinator)
       throws InterruptedException {
-    int port = Ports.free(1).get(0);
+    int port = Ports.free(1).getFirst();
     List<String> command = new ArrayList<>(Postgres.make(directory.resolve("postgres")));
     command.addAll(Postgres.listeningOn(LOOPBACK, port));
-    ChildProcess server = children.start(command, "database", line -> {});
+    ChildProcess server = children.start(command, "database", _ -> {});
     String url = Postgres.url(LOOPBACK, port);
     FencedCounter counter = new FencedCounter(url, Postgres.USER);
     ServerStart.await(children, server, counter::acceptsConnections);

@@ -38,7 +38,8 @@ public record OperationRate(String command, int clients) implements RateWorkload
   @Override
   public Completed runSlice(List<CandidateProcess> processes, long millis)
       throws InterruptedException {
-    CandidateProcess.Line line = execute(processes.get(0), command + " " + clients + " " + millis);
+    CandidateProcess.Line line =
+        execute(processes.getFirst(), command + " " + clients + " " + millis);
     return new Completed(line.token(), line.nanos());
   }
 

@@ -53,7 +53,7 @@ class LocksBenchmarkTest {
             .getAsJsonObject();
     assertThat(recovery.has("recoveryMillis")).as(run.out()).isTrue();
     assertThat(recovery.get("overloadedRate").getAsDouble()).isPositive();
-    JsonElement oneThread = results.get(0);
+    JsonElement oneThread = results.getFirst();
     assertThat(median(oneThread, "WAL")).as(run.out()).isBetween(1.0, 10.0);
     assertThat(median(oneThread, "allocated")).as(run.out()).isBetween(10.0, 600.0);
     assertThat(median(oneThread, "thread starts")).as(run.out()).isLessThan(0.5);

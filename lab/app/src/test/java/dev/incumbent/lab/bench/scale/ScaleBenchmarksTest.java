@@ -134,7 +134,7 @@ class ScaleBenchmarksTest {
     assumeTrue(!name.equals("etcd") || isOnPath("etcd"), "no etcd here");
     List<ComparedSystem> systems =
         PeerSystems.require(benchmark, List.of(name), System.getenv(), jar);
-    return systems.get(systems.size() - 1);
+    return systems.getLast();
   }
 
   private static boolean isOnPath(String program) {
@@ -157,7 +157,7 @@ class ScaleBenchmarksTest {
             new Benchmark.Runs(1, 1, warmUpRuns),
             workload,
             Benchmark.PeerSettings.DEFAULT);
-    try (Comparison comparison = new Comparison(progress -> {}, Duration.ofSeconds(2))) {
+    try (Comparison comparison = new Comparison(_ -> {}, Duration.ofSeconds(2))) {
       return comparison.run(benchmark, List.of(system), 1);
     }
   }

@@ -12,10 +12,10 @@ class RoutedLoadTest {
     Increment first = new Increment(0, "a", 1);
     Increment second = new Increment(0, "a", 2);
 
-    assertThat(RoutedLoad.countLost(List.of(first, second, new Increment(1, "b", 2)), it -> 2))
+    assertThat(RoutedLoad.countLost(List.of(first, second, new Increment(1, "b", 2)), _ -> 2))
         .isZero();
-    assertThat(RoutedLoad.countLost(List.of(first, second, new Increment(0, "b", 2)), it -> 2))
+    assertThat(RoutedLoad.countLost(List.of(first, second, new Increment(0, "b", 2)), _ -> 2))
         .isOne();
-    assertThat(RoutedLoad.countLost(List.of(first, second), it -> 1)).isOne();
+    assertThat(RoutedLoad.countLost(List.of(first, second), _ -> 1)).isOne();
   }
 }

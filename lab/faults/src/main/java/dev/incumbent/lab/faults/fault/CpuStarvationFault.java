@@ -40,11 +40,11 @@ record CpuStarvationFault(FaultTargets targets) implements Fault {
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
     List<LabProcess> victims = targets.choose(cluster, random);
     List<ChildProcess> processes = victims.stream().map(LabProcess::process).toList();
-    String cpus = processes.get(0).cpus();
+    String cpus = processes.getFirst().cpus();
     String cpu = cpus.split("[,-]", 2)[0];
     List<ChildProcess> hogs = new ArrayList<>();
     for (int i = 0; i < CPU_HOGS; i++) {
-      hogs.add(startHog(cluster, victims.get(0).host(), cpu));
+      hogs.add(startHog(cluster, victims.getFirst().host(), cpu));
     }
     awaitSpinning(hogs);
     processes.forEach(p -> p.runOn(cpu));

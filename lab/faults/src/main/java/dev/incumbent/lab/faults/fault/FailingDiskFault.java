@@ -17,7 +17,7 @@ record FailingDiskFault(FaultTargets targets) implements DiskFault {
 
   @Override
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
-    LabProcess victim = targets.choose(cluster, random).get(0);
+    LabProcess victim = targets.choose(cluster, random).getFirst();
     long before = victim.shim().failedSyncs();
     victim.shim().failSyncs(true);
     return new Failing(victim, before, targets.affectedCandidates(cluster, List.of(victim)));

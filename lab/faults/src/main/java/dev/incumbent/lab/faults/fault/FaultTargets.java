@@ -28,13 +28,13 @@ interface FaultTargets {
   }
 
   /** The leaders of the fenced counter and of the ledger. */
-  FaultTargets LEADER = (cluster, random) -> cluster.leaders();
+  FaultTargets LEADER = (cluster, _) -> cluster.leaders();
 
   /** The candidate that is running the command. */
-  FaultTargets RUNNER = (cluster, random) -> List.of(cluster.runner());
+  FaultTargets RUNNER = (cluster, _) -> List.of(cluster.runner());
 
   /** The Raft leader. */
-  FaultTargets RAFT_LEADER = (cluster, random) -> List.of(cluster.raftLeader());
+  FaultTargets RAFT_LEADER = (cluster, _) -> List.of(cluster.raftLeader());
 
   /** A random Raft follower. */
   FaultTargets FOLLOWER =
@@ -44,8 +44,8 @@ interface FaultTargets {
       };
 
   /** All nodes. */
-  FaultTargets NODES = (cluster, random) -> cluster.nodes();
+  FaultTargets NODES = (cluster, _) -> cluster.nodes();
 
   /** All nodes and candidates. */
-  FaultTargets EVERYTHING = (cluster, random) -> cluster.members();
+  FaultTargets EVERYTHING = (cluster, _) -> cluster.members();
 }

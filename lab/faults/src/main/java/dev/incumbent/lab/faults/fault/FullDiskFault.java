@@ -20,7 +20,7 @@ record FullDiskFault() implements DiskFault {
   @Override
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
     LabProcess leader = cluster.raftLeader();
-    LabProcess victim = FaultTargets.FOLLOWER.choose(cluster, random).get(0);
+    LabProcess victim = FaultTargets.FOLLOWER.choose(cluster, random).getFirst();
     victim.crash();
     long before = victim.shim().refusedWrites();
     SmallDisk disk = SmallDisk.mountAt(cluster.dataDirectory(victim.host()), victim.host());

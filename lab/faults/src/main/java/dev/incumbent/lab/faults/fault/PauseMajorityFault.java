@@ -15,7 +15,7 @@ record PauseMajorityFault() implements Fault {
 
   @Override
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
-    Injected paused = new PauseFault((s, r) -> s.followers()).inject(cluster, random);
+    Injected paused = new PauseFault((s, _) -> s.followers()).inject(cluster, random);
     return new Outage(cluster, paused, System.nanoTime());
   }
 

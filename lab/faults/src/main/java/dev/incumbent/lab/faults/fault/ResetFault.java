@@ -20,7 +20,8 @@ record ResetFault() implements Fault {
 
   @Override
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
-    LabProcess victim = random.nextInt(3) > 0 ? cluster.raftLeader() : cluster.followers().get(0);
+    LabProcess victim =
+        random.nextInt(3) > 0 ? cluster.raftLeader() : cluster.followers().getFirst();
     List<Host> hosts = new ArrayList<>(List.of(victim.host()));
     for (LabProcess other : PartitionFault.others(cluster.members(), List.of(victim))) {
       HostTraffic.resetFrom(victim.host(), other.host());

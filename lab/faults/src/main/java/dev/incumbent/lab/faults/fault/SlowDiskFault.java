@@ -11,7 +11,7 @@ record SlowDiskFault(FaultTargets targets) implements DiskFault {
 
   @Override
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
-    LabProcess victim = targets.choose(cluster, random).get(0);
+    LabProcess victim = targets.choose(cluster, random).getFirst();
     int millis = DELAYS_MILLIS.get(random.nextInt(DELAYS_MILLIS.size()));
     return delaySyncs(victim, millis, targets.affectedCandidates(cluster, List.of(victim)));
   }

@@ -24,7 +24,7 @@ record SlowElectionFault() implements DiskFault {
         PartitionFault.others(cluster.nodes(), List.of(leader)).stream()
             .map(node -> SlowDiskFault.delaySyncs(node, DELAY_MILLIS, List.of()))
             .toList();
-    return new Electing(disks, new CrashFault((c, r) -> List.of(leader)).inject(cluster, random));
+    return new Electing(disks, new CrashFault((_, _) -> List.of(leader)).inject(cluster, random));
   }
 
   private record Electing(List<Injected> disks, Injected crash) implements Injected {

@@ -45,7 +45,7 @@ public final class Postgres {
     command.addAll(listeningOn(host.address(), PORT));
     trustLabSubnet(directory.resolve(DATA), host);
     Path log = host.registry().folder().resolve(host.name() + ".log");
-    ChildProcess _ = host.start(command, Map.of(), log, line -> {});
+    ChildProcess _ = host.start(command, Map.of(), log, _ -> {});
     return url(host.address(), PORT);
   }
 

@@ -75,7 +75,7 @@ public final class CandidateMain {
                           .finished()
                           .toCompletableFuture()
                           .join();
-                } catch (CompletionException | IllegalStateException e) {
+                } catch (CompletionException | IllegalStateException _) {
                   return;
                 }
               }

@@ -32,7 +32,7 @@ record ClockReporter(RecorderChannel channel) {
         }
         Thread.sleep(PAUSE_MILLIS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

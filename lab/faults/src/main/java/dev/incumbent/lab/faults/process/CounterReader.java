@@ -29,7 +29,7 @@ record CounterReader(FencedStore store, RecorderChannel channel) {
         read(freshness);
         Thread.sleep(PAUSE_MILLIS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -41,7 +41,7 @@ record CounterReader(FencedStore store, RecorderChannel channel) {
       Read<Optional<FencedStore.Stored>> read = store.get(CounterTask.KEY, freshness).join();
       long version = read.value().map(FencedStore.Stored::version).orElse(0L);
       channel.report("read", call, read.linearizable(), version);
-    } catch (CompletionException e) {
+    } catch (CompletionException _) {
       channel.report("unread", call);
     }
   }

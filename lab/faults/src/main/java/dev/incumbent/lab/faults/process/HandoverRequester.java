@@ -39,7 +39,7 @@ record HandoverRequester(
         ElectionName election = randomOf(all, random);
         request(election, randomOf(election.equals(COMMAND) ? runners : candidates, random));
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -48,7 +48,7 @@ record HandoverRequester(
     channel.report("handing-over", election);
     try {
       var _ = elections.requestHandover(election, to).join();
-    } catch (CompletionException e) {
+    } catch (CompletionException _) {
       // The election is vacant, the candidate is not in it, or the coordinator is unavailable. The
       // next request may succeed.
     }

@@ -68,7 +68,7 @@ final class LedgerTask implements LeaderTask {
       LedgerTable.increment(connection, leadership.token().value(), value);
       connection.commit();
       channel.report("done", call, "OK", "-");
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       channel.report("done", call, "UNKNOWN", "-");
     } catch (IncumbentException e) {
       channel.report("done", call, e.code().surelyNotApplied() ? "REFUSED" : "UNKNOWN", "-");

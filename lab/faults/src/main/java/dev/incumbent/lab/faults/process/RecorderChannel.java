@@ -36,7 +36,7 @@ final class RecorderChannel {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         (line.equals(ACK) ? acks : commands).add(line);
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The recorder has exited. Treat this like the end of the stream.
     }
     Runtime.getRuntime().halt(0);
@@ -55,7 +55,7 @@ final class RecorderChannel {
       try {
         var _ = acks.take();
         break;
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         interrupted = true;
       }
     }

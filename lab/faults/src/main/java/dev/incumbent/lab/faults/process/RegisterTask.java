@@ -65,7 +65,7 @@ final class RegisterTask implements LeaderTask {
         var _ = registers.read(randomRegister(readerRandom));
         Thread.sleep(PAUSE_MILLIS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

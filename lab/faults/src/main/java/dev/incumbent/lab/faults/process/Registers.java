@@ -35,8 +35,8 @@ record Registers(FencedStore store, RecorderChannel channel) {
               .map(s -> new Versioned(s.value().toUtf8(), s.version()))
               .orElse(new Versioned("", 0));
       channel.report("used", call, read.linearizable() ? "OK" : "UNKNOWN", seen.value());
-      return Optional.of(seen).filter(s -> read.linearizable());
-    } catch (CompletionException e) {
+      return Optional.of(seen).filter(_ -> read.linearizable());
+    } catch (CompletionException _) {
       channel.report("used", call, "UNKNOWN", "");
       return Optional.empty();
     }

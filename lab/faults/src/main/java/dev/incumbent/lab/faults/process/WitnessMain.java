@@ -97,7 +97,7 @@ public final class WitnessMain {
           ledger.create(new TokenSpace(node.get().cluster(), LedgerTask.ELECTION));
           return;
         }
-      } catch (SQLException e) {
+      } catch (SQLException _) {
         // The database is still starting.
       }
       Thread.sleep(PAUSE_MILLIS);
@@ -122,7 +122,7 @@ public final class WitnessMain {
         }
         Thread.sleep(PAUSE_MILLIS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -161,7 +161,7 @@ public final class WitnessMain {
                 s.value().toUtf8()));
         channel.report("drained");
         return;
-      } catch (CompletionException e) {
+      } catch (CompletionException _) {
         Thread.sleep(PAUSE_MILLIS);
       }
     }

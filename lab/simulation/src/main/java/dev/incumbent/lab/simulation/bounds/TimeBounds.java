@@ -146,7 +146,7 @@ public final class TimeBounds {
     world.tally.count(Exercised.CLOSE_TIMED);
     SimClient client = random.chance(70) ? leader.client() : standby(leader);
     client.close();
-    awaitReturn(client, it -> true);
+    awaitReturn(client, _ -> true);
     await("close", "closing a client whose work has returned", 0, client::isClosed);
     if (isHolder(client) || queue().anyMatch(it -> isOf(client, it))) {
       throw new ViolationException("close", client + " is closed, and is still in " + view());
@@ -281,7 +281,7 @@ public final class TimeBounds {
     boolean isHeadAlive = queue().limit(1).allMatch(it -> clients().anyMatch(c -> isOf(c, it)));
     return shape
         .store()
-        .filter(it -> !isHeadAlive)
+        .filter(_ -> !isHeadAlive)
         .map(it -> 2 * Math.min(Math.max(3 * it.pollMillis(), 100), shape.ttlMillis() / 4))
         .orElse(0L);
   }

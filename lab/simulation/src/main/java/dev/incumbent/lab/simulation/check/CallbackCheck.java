@@ -53,6 +53,6 @@ public final class CallbackCheck {
   }
 
   private Candidate stateOf(Object process, String candidate) {
-    return candidates.computeIfAbsent(process + " " + candidate, name -> new Candidate());
+    return candidates.computeIfAbsent(process + " " + candidate, _ -> new Candidate());
   }
 }

@@ -25,7 +25,7 @@ public final class GrantCheck {
   void onEvents(List<ElectionEvent> events) {
     for (ElectionEvent event : events) {
       ElectionTokens tokens =
-          elections.computeIfAbsent(event.election().value(), name -> new ElectionTokens());
+          elections.computeIfAbsent(event.election().value(), _ -> new ElectionTokens());
       if (event.kind() == ElectionEvent.Kind.GRANTED) {
         onGranted(tokens, event);
       } else if (event.kind() == ElectionEvent.Kind.ENDED) {
@@ -56,7 +56,7 @@ public final class GrantCheck {
           "C-1", event + " ends what is not held: that is " + tokens.heldToken);
     }
     tokens.heldToken = 0;
-    event.reason().ifPresent(reason -> ends.add(event));
+    event.reason().ifPresent(_ -> ends.add(event));
   }
 
   /** The cluster was restored from a backup, whose open leaderships end without an event. */
@@ -69,7 +69,7 @@ public final class GrantCheck {
    * election's tokens stay used.
    */
   void onRemoval(ElectionName election) {
-    elections.computeIfAbsent(election.value(), name -> new ElectionTokens()).heldToken = 0;
+    elections.computeIfAbsent(election.value(), _ -> new ElectionTokens()).heldToken = 0;
   }
 
   /**
@@ -78,8 +78,7 @@ public final class GrantCheck {
    * @param heldToken the token of the current leadership; 0 if there is none
    */
   void resetTo(ElectionName election, long lastToken, long heldToken) {
-    ElectionTokens tokens =
-        elections.computeIfAbsent(election.value(), name -> new ElectionTokens());
+    ElectionTokens tokens = elections.computeIfAbsent(election.value(), _ -> new ElectionTokens());
     tokens.lastToken = lastToken;
     tokens.heldToken = heldToken;
   }

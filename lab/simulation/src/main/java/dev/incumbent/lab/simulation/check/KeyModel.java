@@ -31,7 +31,7 @@ final class KeyModel {
   }
 
   private List<Revision> history(String key) {
-    return keys.computeIfAbsent(key, it -> startingWith(0, Optional.empty()));
+    return keys.computeIfAbsent(key, _ -> startingWith(0, Optional.empty()));
   }
 
   private static List<Revision> startingWith(long index, Optional<Answer.Stored> stored) {
@@ -56,7 +56,7 @@ final class KeyModel {
     for (ElectionEvent event : events) {
       if (event.kind() == kind) {
         change.apply(
-            holders.computeIfAbsent(event.election(), it -> new TreeSet<>()),
+            holders.computeIfAbsent(event.election(), _ -> new TreeSet<>()),
             event.token().orElseThrow().value());
       }
     }
@@ -141,6 +141,6 @@ final class KeyModel {
   void onRestore(CoordinatorState state) {
     holders.clear();
     writtenValues.clear();
-    keys.replaceAll((key, revisions) -> startingWith(state.index(), state.value(key)));
+    keys.replaceAll((key, _) -> startingWith(state.index(), state.value(key)));
   }
 }

@@ -33,7 +33,7 @@ public final class PromotionCheck {
     byToken
         .compute(
             key(claim.space(), claim.token()),
-            (key, completed) ->
+            (_, completed) ->
                 completed == null || !completed.grant.equals(claim.grant())
                     ? new CompletedSteps(claim.grant(), new ArrayList<>())
                     : completed)

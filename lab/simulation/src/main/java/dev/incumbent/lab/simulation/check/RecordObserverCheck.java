@@ -39,12 +39,12 @@ final class RecordObserverCheck implements ObserverCheck {
   private final TreeMap<String, TreeMap<ElectionName, List<Place>>> places = new TreeMap<>();
 
   private List<Branch> branches(ElectionName name) {
-    return branches.computeIfAbsent(name, it -> new ArrayList<>(List.of(new Branch())));
+    return branches.computeIfAbsent(name, _ -> new ArrayList<>(List.of(new Branch())));
   }
 
   private Branch current(ElectionName name) {
     List<Branch> history = branches(name);
-    return history.get(history.size() - 1);
+    return history.getLast();
   }
 
   void onWrite(ElectionName name, List<ElectionEvent> events) {
@@ -93,7 +93,7 @@ final class RecordObserverCheck implements ObserverCheck {
   @Override
   public void onEvent(String observer, ElectionEvent event) {
     TreeMap<ElectionName, List<Place>> byElection =
-        places.computeIfAbsent(observer, name -> new TreeMap<>());
+        places.computeIfAbsent(observer, _ -> new TreeMap<>());
     List<Place> before = byElection.get(event.election());
     List<Place> after = new ArrayList<>();
     if (before == null) {

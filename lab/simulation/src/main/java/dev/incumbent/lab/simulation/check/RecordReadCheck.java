@@ -50,7 +50,7 @@ public final class RecordReadCheck {
   }
 
   private NavigableMap<Long, Long> writesTo(ElectionName election) {
-    return writes.computeIfAbsent(election, name -> new TreeMap<>());
+    return writes.computeIfAbsent(election, _ -> new TreeMap<>());
   }
 
   private long indexAt(ElectionName election, long nanos) {

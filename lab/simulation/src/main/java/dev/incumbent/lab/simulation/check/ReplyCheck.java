@@ -103,7 +103,7 @@ public final class ReplyCheck {
     boolean isSame =
         state.lease().stream()
             .allMatch(it -> state.heldBy(it.session()).equals(write.after().heldBy(it.session())));
-    return Optional.of(write.results().get(0)).filter(it -> isSame);
+    return Optional.of(write.results().getFirst()).filter(_ -> isSame);
   }
 
   /** Records that a write of this process took effect. Returns the requests that are new in it. */

@@ -54,6 +54,6 @@ public final class SequenceCheck {
   }
 
   private NavigableSet<Long> of(SessionId session) {
-    return unanswered.computeIfAbsent(session, any -> new TreeSet<>());
+    return unanswered.computeIfAbsent(session, _ -> new TreeSet<>());
   }
 }

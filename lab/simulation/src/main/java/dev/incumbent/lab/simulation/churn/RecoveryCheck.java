@@ -55,7 +55,7 @@ final class RecoveryCheck {
   }
 
   void run() {
-    await("unclosed-client", it -> Optional.of("is closing").filter(any -> isClosing(it)));
+    await("unclosed-client", it -> Optional.of("is closing").filter(_ -> isClosing(it)));
     awaitAnswers();
     await("unfinished", it -> unfinished(it, candidacy -> candidacy.closed));
     await("metadata", this::wrongMetadata);
@@ -119,12 +119,12 @@ final class RecoveryCheck {
   }
 
   private void awaitAllFinished(String rule) {
-    await(rule, it -> unfinished(it, candidacy -> true));
+    await(rule, it -> unfinished(it, _ -> true));
   }
 
   /** A pause can still take effect: it is retried, or restored by a client that was idle (S-1). */
   private void resumeElections() {
-    SimClient operator = clientOf(world.processes.get(0));
+    SimClient operator = clientOf(world.processes.getFirst());
     for (ElectionView view : elections()) {
       if (view.conditions().paused()) {
         sawPause = true;

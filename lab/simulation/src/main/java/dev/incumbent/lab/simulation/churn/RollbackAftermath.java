@@ -79,7 +79,7 @@ final class RollbackAftermath {
   }
 
   private Optional<SimClient> restartLastProcess() {
-    SimProcess process = world.processes.get(world.processes.size() - 1);
+    SimProcess process = world.processes.getLast();
     if (process.machine().isRunning()) {
       process.crash(true);
       process.start();

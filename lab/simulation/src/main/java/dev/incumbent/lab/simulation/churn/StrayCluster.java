@@ -66,7 +66,7 @@ final class StrayCluster {
   }
 
   void onEvent(SimClient client, ClientEvent event, List<ClientAction> actions) {
-    Heard heard = clients.computeIfAbsent(client, it -> new Heard());
+    Heard heard = clients.computeIfAbsent(client, _ -> new Heard());
     if (event instanceof ClientEvent.Received received) {
       onMessage(client, heard, received);
     }

@@ -48,7 +48,7 @@ public final class SimCalls {
   }
 
   public void change(SimClient client, Operation operation) {
-    change(client, operation, result -> {});
+    change(client, operation, _ -> {});
   }
 
   /** Requests a change, and passes the result to {@code callback}. */

@@ -61,7 +61,7 @@ public final class SimCluster implements SimCoordinator {
   }
 
   public void stopStrayNode() {
-    stray.ifPresent(it -> it.crash(it.members().get(0), true));
+    stray.ifPresent(it -> it.crash(it.members().getFirst(), true));
   }
 
   /** Whether a stray node has ever answered at that address. */

@@ -65,7 +65,7 @@ public record LabRun(
   private static int lastElected(ElectionTrace trace) {
     return trace.events().stream()
         .filter(event -> event.kind() == ElectionTrace.Kind.ELECTED)
-        .reduce((earlier, later) -> later)
+        .reduce((_, later) -> later)
         .orElseThrow(() -> new IllegalStateException("no leader was elected before the failure"))
         .node();
   }

@@ -34,7 +34,7 @@ final class ModelTestbed implements Testbed {
   private final SeededRandom storeNetwork;
   private final boolean randomTimeouts;
   private final ModelStore store;
-  private IntConsumer beforeClaim = node -> {};
+  private IntConsumer beforeClaim = _ -> {};
   private long lastWrite;
 
   ModelTestbed(long seed, ModelStore.Check check, boolean randomTimeouts) {
@@ -170,7 +170,7 @@ final class ModelTestbed implements Testbed {
       trace.add(Kind.ELECTED, node, token);
       if (store.isFenced()) {
         beforeClaim.accept(node);
-        beforeClaim = later -> {};
+        beforeClaim = _ -> {};
         machine(node)
             .after(0, () -> scheduler.after(latencyNanos(storeNetwork), () -> claim(newToken)));
       }

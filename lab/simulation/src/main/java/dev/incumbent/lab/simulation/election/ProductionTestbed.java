@@ -241,7 +241,7 @@ final class ProductionTestbed implements Testbed {
       if (fenced) {
         GrantId grant = writer.promote().grant().grant();
         long value = world.invariants.fences().nextValue();
-        world.storage.write(writer.fences().get(0), writer.token(), grant, value);
+        world.storage.write(writer.fences().getFirst(), writer.token(), grant, value);
       } else {
         onWrite(writer.token(), /* rejected= */ false);
       }

@@ -104,7 +104,7 @@ final class TraceChecker {
   /** The position of the event's leadership, in order of first appearance. */
   private int rank(Event event) {
     int next = rankByToken.size();
-    return rankByToken.computeIfAbsent(event.token(), token -> next);
+    return rankByToken.computeIfAbsent(event.token(), _ -> next);
   }
 
   private Findings findings() {

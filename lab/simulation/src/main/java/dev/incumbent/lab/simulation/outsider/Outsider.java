@@ -70,7 +70,7 @@ public final class Outsider implements SimClient.Listener, SimWorkload {
     random = world.random(NAME);
     mistake = Mistake.choose(random, world.scenario.shape().store().isPresent());
     permissions().ifPresent(it -> world.credentials.put(NAME, new Principal(NAME, it)));
-    SimMachine machine = world.newMachine(world.processes.get(0).machine().number(), NAME);
+    SimMachine machine = world.newMachine(world.processes.getFirst().machine().number(), NAME);
     machine.start();
     client =
         new SimClient(
@@ -80,7 +80,7 @@ public final class Outsider implements SimClient.Listener, SimWorkload {
                 mistake == Mistake.BAD_CERTIFICATE
                     ? new FailingHandshakes(it)
                     : world.coordinator.newTransport(it, NUMBER * 1_000L),
-            it -> this,
+            _ -> this,
             this,
             machine,
             NUMBER,
@@ -195,7 +195,7 @@ public final class Outsider implements SimClient.Listener, SimWorkload {
       List<String> nodes = world.coordinator.addresses();
       ask(
           random.chance(50) ? new Query.Elections("e", "", 1) : new Query.Notable(1),
-          Optional.of(nodes.get(random.index(nodes.size()))).filter(it -> random.chance(30)));
+          Optional.of(nodes.get(random.index(nodes.size()))).filter(_ -> random.chance(30)));
     } else if (mistake == Mistake.BAD_REQUESTS) {
       FencingToken token =
           world

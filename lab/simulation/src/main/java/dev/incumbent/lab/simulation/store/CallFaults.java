@@ -36,7 +36,7 @@ final class CallFaults {
   /** For that long, half of the process's calls have that outcome. */
   void inject(SimMachine process, Outcome outcome, long millis) {
     untilNanos
-        .computeIfAbsent(process.number(), number -> new EnumMap<>(Outcome.class))
+        .computeIfAbsent(process.number(), _ -> new EnumMap<>(Outcome.class))
         .put(outcome, nanosAfter(millis));
   }
 

@@ -158,7 +158,7 @@ final class SeenRecords {
   }
 
   void onRead(ElectionName name, Optional<StoredRecord> stored, Purpose purpose) {
-    Seen seen = byElection.computeIfAbsent(name, it -> new Seen());
+    Seen seen = byElection.computeIfAbsent(name, _ -> new Seen());
     RecordState read = check.state(name, stored);
     Optional<RecordState> before = seen.last;
     if (purpose != Purpose.PING) {
@@ -180,7 +180,7 @@ final class SeenRecords {
           !check.wasRolledBack(name)
               || followed.flatMap(RecordState::lastMark).flatMap(read::has).orElse(false);
       boolean follows = purpose == Purpose.FOLLOWING && !seen.sawRollback && isSuccessor;
-      seen.followed = Optional.of(read).filter(it -> follows);
+      seen.followed = Optional.of(read).filter(_ -> follows);
     }
     boolean hasRun = read.view().flatMap(ElectionView::lastRun).isPresent();
     seen.sawRunSince = seen.sawRollback && (seen.sawRunSince || hasRun);
@@ -188,7 +188,7 @@ final class SeenRecords {
 
   /** The store has confirmed one of its writes. */
   void onWritten(ElectionName name, StoredRecord stored) {
-    Seen seen = byElection.computeIfAbsent(name, it -> new Seen());
+    Seen seen = byElection.computeIfAbsent(name, _ -> new Seen());
     RecordState written = check.state(name, Optional.of(stored));
     see(seen, Optional.of(stored), written);
     seen.followed = Optional.of(written);
@@ -230,7 +230,7 @@ final class SeenRecords {
   RecordCheck.Knowledge knowledge(ElectionName name) {
     Seen seen = byElection.getOrDefault(name, new Seen());
     Optional<RecordState> lost =
-        seen.followed.filter(it -> seen.sawRollback && !hasStaleReads && !sweeps);
+        seen.followed.filter(_ -> seen.sawRollback && !hasStaleReads && !sweeps);
     boolean isOperating =
         openRequests.values().stream()
             .filter(it -> it instanceof Operation.Operate || it instanceof Operation.Remove)

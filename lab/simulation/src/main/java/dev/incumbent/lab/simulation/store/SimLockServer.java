@@ -60,7 +60,7 @@ final class SimLockServer {
       server++;
       clients.forEach(LockClient::reset);
     } else {
-      clients.stream().filter(it -> random.chance(20)).forEach(LockClient::reset);
+      clients.stream().filter(_ -> random.chance(20)).forEach(LockClient::reset);
     }
     environment.scheduler.after(4 * withinALease(), this::injectFault);
   }
@@ -144,7 +144,7 @@ final class SimLockServer {
           seenHeldOn.put(lock, server);
           freeSinceNanos.remove(lock);
         } else if (seenHeldOn.getOrDefault(lock, -1) == server
-            && now - freeSinceNanos.computeIfAbsent(lock, it -> now) >= MIN_GRACE_NANOS) {
+            && now - freeSinceNanos.computeIfAbsent(lock, _ -> now) >= MIN_GRACE_NANOS) {
           suspects.add(lock);
         }
       }

@@ -73,7 +73,7 @@ final class SimStoreCalls {
   void push(StoreEvent event) {
     SimScenario.StoreShape shape = environment.scenario.shape().store().orElseThrow();
     if (shape.pushesChanges() && !isLost(event)) {
-      replyPipes.get(0).send(() -> replyHandler.accept(event));
+      replyPipes.getFirst().send(() -> replyHandler.accept(event));
     }
   }
 
@@ -91,7 +91,7 @@ final class SimStoreCalls {
 
   /** Has the store push an event to every process. */
   void broadcast(StoreEvent event) {
-    requestPipes.get(0).send(() -> store.push(event));
+    requestPipes.getFirst().send(() -> store.push(event));
   }
 
   void send(Call call) {

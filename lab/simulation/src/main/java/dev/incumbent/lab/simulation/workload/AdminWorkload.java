@@ -124,7 +124,7 @@ public final class AdminWorkload {
     Optional<String> node =
         random.chance(30) ? Optional.of(nodes.get(random.index(nodes.size()))) : Optional.empty();
     SimCalls calls = client.application().calls();
-    calls.read(client, new ClientEvent.Ask(calls.nextCallId(), query, stale, node), answer -> {});
+    calls.read(client, new ClientEvent.Ask(calls.nextCallId(), query, stale, node), _ -> {});
   }
 
   /** Changes the metadata that observers see. */

@@ -67,7 +67,7 @@ public final class LeaderWork {
     FencingToken token = leadership.token();
     GrantId grant = leadership.promote().grant().grant();
     List<String> fences = leadership.fences();
-    String fence = fences.size() == 1 ? fences.get(0) : fences.get(random.index(fences.size()));
+    String fence = fences.size() == 1 ? fences.getFirst() : fences.get(random.index(fences.size()));
     long value = environment.invariants.fences().nextValue();
     Runnable arrival =
         random.nextLong(8) == 0

@@ -175,7 +175,7 @@ class RaftLeaderLossTest {
   /** TCP retransmits a packet after one round trip plus 200 ms. */
   @Test
   void aLostPacketAtARoundTripOf150MillisDeposesNoLeader() {
-    start(1, new TranscriptRecorder(new Transcript(() -> 0), (moment, process) -> {}));
+    start(1, new TranscriptRecorder(new Transcript(() -> 0), (_, _) -> {}));
     world.network.setMaxDelay(150 * Scheduler.MILLI);
     SimNode node = group.leader().node();
     node.streams()

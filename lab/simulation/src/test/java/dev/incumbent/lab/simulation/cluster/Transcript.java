@@ -71,7 +71,7 @@ final class Transcript {
     Map<String, EnumMap<Routine, Integer>> counts = new TreeMap<>();
     for (RoutineLine entry : buffered) {
       counts
-          .computeIfAbsent(entry.actor, actor -> new EnumMap<>(Routine.class))
+          .computeIfAbsent(entry.actor, _ -> new EnumMap<>(Routine.class))
           .merge(entry.routine, 1, Integer::sum);
     }
     StringJoiner all = new StringJoiner("; ");

@@ -133,7 +133,7 @@ class ConditionsTest {
         narrowestTest(held, conditions.indexOf(condition))
             .or(() ->
                 Optional.ofNullable(before.get(condition)).filter(it -> it.startsWith(NO_TEST)))
-            .filter(it -> count < RARE_SEEDS)
+            .filter(_ -> count < RARE_SEEDS)
             .ifPresent(it -> text.append(condition).append("\n    ").append(it).append('\n')));
     Files.writeString(LIST, text);
   }

@@ -37,7 +37,7 @@ public final class UnitTests implements Function<List<String>, Map<String, BitSe
             if (result.getStatus() == TestExecutionResult.Status.SUCCESSFUL
                 && test.getSource().orElse(null) instanceof MethodSource method) {
               String type = method.getClassName().substring(PACKAGE.length());
-              held.computeIfAbsent(type + "#" + method.getMethodName(), it -> new BitSet())
+              held.computeIfAbsent(type + "#" + method.getMethodName(), _ -> new BitSet())
                   .or(Hits.take());
             }
           }

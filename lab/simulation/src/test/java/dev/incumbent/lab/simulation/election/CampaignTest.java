@@ -52,7 +52,7 @@ class CampaignTest {
   @Test
   void aVoteThatArrivesAfterAPauseDoesNotCount() {
     LabRun run = LabRun.play(Algorithm.RAFT, true, FailureMode.PAUSE, 7);
-    int paused = run.eventsOf(Kind.PAUSED).get(0).node();
+    int paused = run.eventsOf(Kind.PAUSED).getFirst().node();
     Campaign successor = Campaign.in(run.events()).get(1);
 
     assertThat(run.eventsOf(Kind.VOTED))

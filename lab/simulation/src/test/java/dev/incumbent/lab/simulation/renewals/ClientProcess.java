@@ -157,7 +157,7 @@ final class ClientProcess implements Surroundings {
         calls.isCalling(version.name) ? null : lastFollowed.put(version.name, version);
     if (Stream.of(before, followed).anyMatch(it -> it != null && it.number() != version.number())) {
       changeSeenNanos
-          .computeIfAbsent(version.name, name -> new TreeSet<>())
+          .computeIfAbsent(version.name, _ -> new TreeSet<>())
           .add(environment.scheduler.now());
     }
     if (openQueries == 0) {

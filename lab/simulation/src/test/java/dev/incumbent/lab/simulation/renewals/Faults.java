@@ -39,7 +39,7 @@ final class Faults {
     return world
         .leases
         .leader(electionOf(fault).name())
-        .filter(it -> (fault.detail() >> 10) > 0)
+        .filter(_ -> (fault.detail() >> 10) > 0)
         .orElseGet(() -> pick(world.running(), fault.detail() >> 4));
   }
 
@@ -123,7 +123,7 @@ final class Faults {
   }
 
   private void stallQuery(Fault fault, ClientProcess target) {
-    ClientProcess monitor = world.running().get(0);
+    ClientProcess monitor = world.running().getFirst();
     ask(monitor, fault);
     pause(monitor, target.ttlNanos / Scheduler.MILLI * 3 / 2);
     at(10, () -> target.subscription.restart(10));
@@ -162,7 +162,7 @@ final class Faults {
       case TOUCH -> call(operator, it -> it.touch(name));
       case RESIGNATION -> call(target, it -> it.resign(name));
       case CALL -> call(other(operator), it -> it.campaign(name, election.mode(), true));
-      case OBSERVE -> call(other(operator), it -> world.queries.observe(other(operator)));
+      case OBSERVE -> call(other(operator), _ -> world.queries.observe(other(operator)));
       case HEARTBEAT_NAME ->
           call(other(operator), it -> it.campaign(slotOf(fault), Mode.AFTER_LEASE, false));
       default -> call(operator, it -> it.revoke(name, token));
@@ -172,7 +172,7 @@ final class Faults {
   /** The first process is the monitor, which follows no election. */
   private ClientProcess other(ClientProcess process) {
     List<ClientProcess> running = world.running();
-    return process.seat.number() > 0 ? process : running.get(running.size() - 1);
+    return process.seat.number() > 0 ? process : running.getLast();
   }
 
   /** A request can be retried for two TTLs. */

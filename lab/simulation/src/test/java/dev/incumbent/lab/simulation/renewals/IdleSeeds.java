@@ -22,7 +22,7 @@ public final class IdleSeeds {
       return LongStream.range(from, from + count)
           .map(seed ->
               IdleSimulation.run(
-                      Plan.of(seed), Optional.of(release).filter(it -> seed % 2 != 0), true)
+                      Plan.of(seed), Optional.of(release).filter(_ -> seed % 2 != 0), true)
                   .digest())
           .toArray();
     } catch (Exception e) {

@@ -92,7 +92,7 @@ final class IdleSimulation {
     String election = plan.elections().get(random.index(plan.elections().size())).name();
     if (process.seat.machine().isRunning()) {
       world.queries.ask(
-          process, Optional.of(election).filter(it -> random.chance(80)), random.chance(30));
+          process, Optional.of(election).filter(_ -> random.chance(80)), random.chance(30));
     }
     world.runFor(millis - firstMillis);
   }

@@ -82,11 +82,11 @@ final class LeaseJudge implements ClientProcess.Listener, VersionedStore.Listene
   }
 
   private List<Held> heldIn(String election) {
-    return held.computeIfAbsent(election, it -> new ArrayList<>());
+    return held.computeIfAbsent(election, _ -> new ArrayList<>());
   }
 
   private TreeMap<String, Long> writesOf(String process) {
-    return writtenNanos.computeIfAbsent(process, it -> new TreeMap<>());
+    return writtenNanos.computeIfAbsent(process, _ -> new TreeMap<>());
   }
 
   /** The process with the newest valid leadership of that election. */
@@ -94,7 +94,7 @@ final class LeaseJudge implements ClientProcess.Listener, VersionedStore.Listene
     return heldIn(election).stream()
         .filter(Held::isValid)
         .map(it -> it.process)
-        .reduce((a, b) -> b);
+        .reduce((_, b) -> b);
   }
 
   @Override
@@ -107,7 +107,7 @@ final class LeaseJudge implements ClientProcess.Listener, VersionedStore.Listene
   }
 
   private void checkToken(ClientProcess process, Belief belief) {
-    for (Held earlier : grants.computeIfAbsent(belief.election(), it -> new ArrayList<>())) {
+    for (Held earlier : grants.computeIfAbsent(belief.election(), _ -> new ArrayList<>())) {
       boolean isKnown =
           earlier.process == process || !rollbacks.happenedSince(belief.election(), 0);
       if (isKnown && earlier.belief.token() == belief.token()) {

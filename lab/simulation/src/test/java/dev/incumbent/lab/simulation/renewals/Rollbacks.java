@@ -57,7 +57,7 @@ final class Rollbacks {
                 && !holder.polls
                 && !holder.isReleased);
         if (isQuiescent && holder != null && holder.polls) {
-          boolean isDeleted = kind == Rollback.ONE_RECORD && restored.get(0).row.isEmpty();
+          boolean isDeleted = kind == Rollback.ONE_RECORD && restored.getFirst().row.isEmpty();
           environment.journal.reach(Reached.POLLED_RECORD_DELETED, isDeleted);
           environment.journal.reach(Reached.POLLED_RECORD_RESTORED, kind == Rollback.RESTORE);
           environment.journal.reach(Reached.POLLED_RECORD_FAILED_OVER, kind == Rollback.FAILOVER);

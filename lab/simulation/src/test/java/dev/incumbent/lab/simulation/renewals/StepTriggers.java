@@ -21,7 +21,7 @@ final class StepTriggers implements VersionedStore.Listener {
   /** Also wakes the election's record, so that the steps occur again. */
   void arm(Fault fault) {
     armed.add(fault);
-    world.running().get(0).replica.touch(faults.electionOf(fault).name());
+    world.running().getFirst().replica.touch(faults.electionOf(fault).name());
     faults.at(3 * world.plan.ttlMillis(), () -> armed.remove(fault));
   }
 

@@ -117,12 +117,12 @@ final class Subscription implements VersionedStore.Listener {
   @Override
   public void onRollback(List<Version> restored, VersionedStore.Rollback kind) {
     if (reportsLosses && kind == VersionedStore.Rollback.ONE_RECORD) {
-      String name = restored.get(0).name;
+      String name = restored.getFirst().name;
       if (subscribed) {
         sendInOrder(it -> it.onChanged(name));
       }
       lossArrivals
-          .computeIfAbsent(name, it -> new TreeMap<>())
+          .computeIfAbsent(name, _ -> new TreeMap<>())
           .put(link.scheduler.now(), subscribed ? lastNameNanos : Long.MAX_VALUE);
     }
   }

@@ -46,7 +46,7 @@ final class TakeoverJudge {
     }
     long ttlNanos = holder.ttlNanos;
     // L-1 always allows two turns, but a first waiter needs none.
-    boolean isNext = waiters.stream().anyMatch(it -> it.name.equals(record.waiters().get(0)));
+    boolean isNext = waiters.stream().anyMatch(it -> it.name.equals(record.waiters().getFirst()));
     long turnsNanos =
         isNext ? 0 : waiters.stream().mapToLong(it -> it.ttlNanos).max().orElseThrow() / 2;
     // A waiter that misses the write that wakes a record still takes it for quiescent.

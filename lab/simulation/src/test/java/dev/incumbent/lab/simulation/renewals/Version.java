@@ -63,7 +63,7 @@ final class Version {
             row.map(it -> RecordState.decode(election, Bytes.copyOf(it.body().array())))
                 .orElseGet(() -> RecordState.none(election));
         state.checkInvariants();
-      } catch (CodecException e) {
+      } catch (CodecException _) {
         unreadable = true;
         state = RecordState.none(election);
       }

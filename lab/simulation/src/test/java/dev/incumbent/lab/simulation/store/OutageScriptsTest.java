@@ -154,7 +154,7 @@ class OutageScriptsTest {
             /* preferred= */ false,
             /* lockDelayMillis= */ 0,
             /* faultPhaseMillis= */ 0,
-            Optional.of(new StoreShape(seed % 4 < 2, 250, false)).filter(it -> onAStore),
+            Optional.of(new StoreShape(seed % 4 < 2, 250, false)).filter(_ -> onAStore),
             /* keys= */ false,
             /* adminWorkload= */ false,
             /* logBackpressure= */ false,
@@ -169,7 +169,7 @@ class OutageScriptsTest {
     world.start();
     injector.scheduleFaults();
     advance(START_MILLIS - 1);
-    leader = leaders().get(0);
+    leader = leaders().getFirst();
   }
 
   private void isolateLeader() {

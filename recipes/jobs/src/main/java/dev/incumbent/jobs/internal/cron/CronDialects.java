@@ -40,7 +40,7 @@ public final class CronDialects {
   }
 
   private static Optional<String> explainFields(List<String> fields) {
-    String last = fields.get(fields.size() - 1);
+    String last = fields.getLast();
     boolean endsInYear = YEAR.matcher(last).matches();
     if (fields.size() == 6 && endsInYear && (isUnset(fields, 2) || isUnset(fields, 4))) {
       String weekdays =
@@ -68,14 +68,14 @@ public final class CronDialects {
   public static List<String> findProblems(String expression) {
     List<String> fields = List.of(expression.split(" ", -1));
     List<String> problems = new ArrayList<>();
-    if (fields.size() == 6 && hasSecondLast(fields.get(0), fields.get(5))) {
+    if (fields.size() == 6 && hasSecondLast(fields.getFirst(), fields.get(5))) {
       problems.add(
           "The schedule '%s' has the second first and the weekday last, unlike in croniter and Procrastinate. %s If it is the weekday, write names, such as MON-FRI."
               .formatted(expression, secondFirst(fields)));
     }
     if (fields.size() >= 5) {
       String days = fields.get(fields.size() - 3);
-      String weekdays = fields.get(fields.size() - 1);
+      String weekdays = fields.getLast();
       if (!days.matches("[*?]") && !weekdays.matches("[*?]")) {
         String meaning =
             fields.size() == 5 && !days.startsWith("*") && !weekdays.startsWith("*")

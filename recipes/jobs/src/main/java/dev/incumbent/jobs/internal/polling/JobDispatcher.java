@@ -432,7 +432,7 @@ public final class JobDispatcher {
     long elected = ahead.stream().filter(JobCampaign::isElected).count();
     long campaigning = ahead.size() - elected;
     while (!stopped && !upcoming.isEmpty() && elected < maxElectedAhead) {
-      UpcomingJob job = upcoming.get(0);
+      UpcomingJob job = upcoming.getFirst();
       if (job.campaignNanos() - nowNanos > 0) {
         return job.campaignNanos() - nowNanos;
       }
@@ -530,11 +530,11 @@ public final class JobDispatcher {
 
   /** An error counts as soon as a run is due, and any other obstacle once the run is late. */
   private void reportObstacle(Entry entry, JobRow row, Instant dueAt, Instant now) {
-    Optional<String> late = warnIfLate(entry, row, dueAt, now).filter(it -> !row.isRunning());
+    Optional<String> late = warnIfLate(entry, row, dueAt, now).filter(_ -> !row.isRunning());
     // A standby that has rejoined is not affected by its earlier error.
     boolean isStandingBy = row.isRunning() && isStuck(entry);
     entry.job.setObstacle(
-        entry.error.filter(it -> !dueAt.isAfter(now) && !isStandingBy).or(() -> late));
+        entry.error.filter(_ -> !dueAt.isAfter(now) && !isStandingBy).or(() -> late));
   }
 
   /**

@@ -167,7 +167,7 @@ public final class JobScheduler implements JobDispatcher.Host {
     runner.deployment().start(isDrained);
     remove(runner.name());
     synchronized (this) {
-      Entry entry = entries.computeIfAbsent(runner.name(), name -> new Entry(runner));
+      Entry entry = entries.computeIfAbsent(runner.name(), _ -> new Entry(runner));
       entry.runner = runner;
       dispatcher.add(entry, System.nanoTime());
     }
@@ -191,7 +191,7 @@ public final class JobScheduler implements JobDispatcher.Host {
     wake();
     return CompletableFuture.allOf(
         candidates()
-            .filter(it -> value)
+            .filter(_ -> value)
             .map(JobCandidate::finished)
             .toArray(CompletableFuture<?>[]::new));
   }
@@ -223,7 +223,7 @@ public final class JobScheduler implements JobDispatcher.Host {
         tickStartNanos.stream().anyMatch(it -> System.nanoTime() - it > MAX_TICK.toNanos());
     Optional<String> table =
         pollError.or(
-            () -> Optional.of(NO_TABLE + "the database does not answer.").filter(it -> isBlocked));
+            () -> Optional.of(NO_TABLE + "the database does not answer.").filter(_ -> isBlocked));
     return Stream.concat(
             table.map(it -> new WorkProblem(WorkProblem.Kind.CANNOT_START, "jobs", it)).stream(),
             entries.values().stream().flatMap(it -> it.watch.problems().stream()))
@@ -252,7 +252,7 @@ public final class JobScheduler implements JobDispatcher.Host {
         tickStartNanos = OptionalLong.empty();
         sleep();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       LOG.log(Level.WARNING, "No job runs here any more, because the thread was interrupted.");
     }
   }
@@ -355,7 +355,7 @@ public final class JobScheduler implements JobDispatcher.Host {
       dispatcher.stop();
     }
     wake();
-    finish(job -> true);
+    finish(_ -> true);
   }
 
   /** Lets these jobs' attempts finish within the shutdown timeout, and then cancels them. */
@@ -373,7 +373,7 @@ public final class JobScheduler implements JobDispatcher.Host {
         ending.forEach(it -> it.runner().cancel());
       }
       await(ending, JobSettings.CANCEL_GRACE.plusSeconds(2));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -61,7 +61,7 @@ public final class JobWatch {
     lastRows = row.isPresent() ? reading.rows() : lastRows;
     lost.ifPresent(it -> LOG.log(Level.WARNING, it));
     mismatch
-        .filter(it -> !problems.containsKey(Kind.ZONE_MISMATCH))
+        .filter(_ -> !problems.containsKey(Kind.ZONE_MISMATCH))
         .ifPresent(it -> LOG.log(Level.WARNING, it));
     noteEvent(Kind.ROLLED_BACK, lost, nanos);
     noteEvent(Kind.ZONE_MISMATCH, mismatch, nanos);
@@ -107,7 +107,7 @@ public final class JobWatch {
     set(
         Kind.ABANDONED,
         Optional.of(detail)
-            .filter(it -> threads > 0)
+            .filter(_ -> threads > 0)
             .map(it -> it.formatted(job, threads, JobRunner.MAX_HUNG_THREADS)));
   }
 

@@ -47,7 +47,7 @@ public record JobStepWriter(JobPlan plan, JobSettings settings, Leadership leade
   }
 
   private static boolean isNewRun(Step step) {
-    RunRecord first = step.runs().get(0);
+    RunRecord first = step.runs().getFirst();
     return first.state() == RunState.RUNNING && first.attempts() == 1;
   }
 
@@ -59,7 +59,7 @@ public record JobStepWriter(JobPlan plan, JobSettings settings, Leadership leade
             leader.remaining().toMillis() < 1
                 ? StartOutcome.NOT_WRITTEN
                 : table.start(connection, lock, leader, step, settings.historySize()));
-    RunRecord run = step.runs().get(0);
+    RunRecord run = step.runs().getFirst();
     // A standby that confirms this fenced transaction also has the start that it has read (J-3).
     if (outcome == StartOutcome.UNCONFIRMED
         && !access

@@ -66,7 +66,7 @@ public final class JobCodec {
     try {
       String expression = schedule.substring(0, Math.max(0, schedule.lastIndexOf(' ')));
       return zone(schedule).map(it -> CronSchedule.parseStored(expression, it));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }
@@ -77,7 +77,7 @@ public final class JobCodec {
     String zone = column.substring(column.lastIndexOf(' ') + 1);
     try {
       return Optional.of(ZoneId.of(zone.equals("Z") ? "UTC" : zone));
-    } catch (DateTimeException e) {
+    } catch (DateTimeException _) {
       return Optional.empty();
     }
   }

@@ -64,7 +64,7 @@ public record JobCursor(long position, List<ClosedRange> closed) {
   Optional<Instant> endOfLastRange(Instant now) {
     return closed.stream()
         .filter(it -> !it.isSkip() && it.from() <= now.getEpochSecond())
-        .reduce((earlier, later) -> later)
+        .reduce((_, later) -> later)
         .map(it -> Instant.ofEpochSecond(it.to()));
   }
 

@@ -58,6 +58,6 @@ public record JobTimeline(List<Period> periods) {
 
   /** The later of {@code instant} and the start of the current schedule's period. */
   Instant clampToCurrent(Instant instant) {
-    return periods.get(periods.size() - 1).clamp(instant);
+    return periods.getLast().clamp(instant);
   }
 }

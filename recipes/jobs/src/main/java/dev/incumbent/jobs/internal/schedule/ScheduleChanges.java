@@ -119,7 +119,7 @@ public record ScheduleChanges(List<Change> changes) {
     }
     while (new ScheduleChanges(kept).format().length() > MAX_LENGTH) {
       Change oldest = kept.remove(0);
-      kept.set(0, oldest.merge(kept.get(0)));
+      kept.set(0, oldest.merge(kept.getFirst()));
     }
     return new ScheduleChanges(List.copyOf(kept));
   }

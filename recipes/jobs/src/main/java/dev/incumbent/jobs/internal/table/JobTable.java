@@ -270,7 +270,7 @@ public final class JobTable {
               return Instant.ofEpochMilli(row.getLong("db_now"));
             },
             values);
-    return new Reading(times.get(0), rows, applications);
+    return new Reading(times.getFirst(), rows, applications);
   }
 
   private static JobRow jobRow(ResultSet row) throws SQLException {
@@ -352,7 +352,7 @@ public final class JobTable {
   /** Whether 0.12.0 started the run; see {@link JobCodec}. */
   public boolean lacksRevision(Connection connection, RunRecord run) throws SQLException {
     String query = "SELECT run FROM {table} WHERE run = ? AND job = ? AND revision IS NULL";
-    return !query(connection, query, row -> true, run.number(), run.job()).isEmpty();
+    return !query(connection, query, _ -> true, run.number(), run.job()).isEmpty();
   }
 
   /** Fails if the table is missing, or this user may not make each kind of write. */
@@ -466,12 +466,12 @@ public final class JobTable {
     List<Object> oldRuns = List.of(step.row().job(), step.row().lastRun() - historySize);
     if (isMysql()) {
       values.addAll(0, oldRuns);
-      values.addAll(newRunValues(step.runs().get(0)));
+      values.addAll(newRunValues(step.runs().getFirst()));
       values.add(step.row().job());
       return startInCompound(connection, COMPOUND_START.replace("{lock}", lock), values.toArray());
     }
     values.addAll(oldRuns);
-    values.addAll(newRunValues(step.runs().get(0)));
+    values.addAll(newRunValues(step.runs().getFirst()));
     return execute(
         connection,
         START.replace("{lock}", lock),
@@ -487,7 +487,7 @@ public final class JobTable {
   private StartOutcome startInCompound(Connection connection, String sql, @Nullable Object[] values)
       throws SQLException {
     try {
-      boolean written = query(connection, sql, row -> row.getBoolean("written"), values).get(0);
+      boolean written = query(connection, sql, row -> row.getBoolean("written"), values).getFirst();
       return written ? StartOutcome.COMMITTED : StartOutcome.NOT_WRITTEN;
     } catch (SQLException e) {
       if (SqlStates.isNotParsed(e)) {
@@ -507,7 +507,7 @@ public final class JobTable {
         run.number(),
         run.job(),
         run.scheduledFor().toEpochMilli(),
-        millis(Optional.of(run.scheduledFor()).filter(it -> isCronRun)),
+        millis(Optional.of(run.scheduledFor()).filter(_ -> isCronRun)),
         millis(run.requestedAt()),
         run.state().label(),
         run.attempts(),

@@ -73,7 +73,7 @@ class JobStepWriterTest {
     incumbent = Incumbent.connect(coordinator.uri(), client);
     FencedDataSource database = FencedDataSource.of(watched(DataSource.class, pool));
     jobs = Jobs.builder(incumbent, database).historySize(2).build();
-    jobs.scheduleTransactional(JobDefinition.onRequest("job"), (run, tx) -> runs.incrementAndGet());
+    jobs.scheduleTransactional(JobDefinition.onRequest("job"), (_, _) -> runs.incrementAndGet());
   }
 
   @AfterEach
@@ -190,7 +190,7 @@ class JobStepWriterTest {
 
   private <T> T watched(Class<T> type, Object target) {
     InvocationHandler calls =
-        (proxy, method, args) -> {
+        (_, method, args) -> {
           if (method.getName().equals("prepareStatement")) {
             statements.add((String) args[0]);
             if (args[0].toString().contains("WITH fence")) {

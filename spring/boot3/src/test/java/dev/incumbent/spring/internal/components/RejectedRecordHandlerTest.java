@@ -50,9 +50,7 @@ class RejectedRecordHandlerTest {
     container.setCommonErrorHandler(
         (CommonErrorHandler)
             Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                type,
-                (proxy, method, arguments) -> forwarded.add(method)));
+                getClass().getClassLoader(), type, (_, method, _) -> forwarded.add(method)));
     RejectedRecordHandler.install(container, new RejectedRecords());
     List<Method> clearing =
         Stream.of(CommonErrorHandler.class.getMethods())

@@ -103,7 +103,7 @@ public final class BoundComponent implements LeaderComponent {
         inTime.complete(null);
         failure.ifPresent(stopped::completeExceptionally);
         stopped.complete(null);
-      } catch (Exception e) {
+      } catch (Exception _) {
         // Interrupted by close(). It may still be running, so the lease has to expire.
         leadership.giveUp(name + " was interrupted");
       }
@@ -175,7 +175,7 @@ public final class BoundComponent implements LeaderComponent {
         LOG.log(Level.WARNING, name + " stops its component, which other code has started.");
         stop();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
       LOG.log(Level.DEBUG, "Cannot check " + name, e);

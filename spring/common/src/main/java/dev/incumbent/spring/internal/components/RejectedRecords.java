@@ -105,7 +105,7 @@ final class RejectedRecords {
       if (leadership.isPresent()) {
         var _ = leadership.get().stopSignal().await(RETRY_DELAY);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -37,7 +37,7 @@ public record ApplicationDatabase(
     List<String> defaults =
         names.size() == 1 ? names : names.stream().filter(this::isDefault).toList();
     return defaults.size() == 1
-        ? Optional.of(defaults.get(0))
+        ? Optional.of(defaults.getFirst())
         : names.stream().filter(this::isPrimary).findFirst();
   }
 

@@ -123,7 +123,7 @@ public final class DatabaseSetup
           return connect.get();
         });
     deferred = Optional.of(later);
-    return config -> later.proxy();
+    return _ -> later.proxy();
   }
 
   private PoolBudget fit(PoolBudget original, DefaultPool defaults, String bean, DataSource pool) {

@@ -52,7 +52,7 @@ public final class FencedDataSourcePostProcessor
   private volatile boolean started;
 
   /** Sees each bean and its name, once the fence has replaced a proxy's target. */
-  private volatile BiConsumer<@Nullable Object, String> targetUsers = (bean, name) -> {};
+  private volatile BiConsumer<@Nullable Object, String> targetUsers = (_, _) -> {};
 
   public FencedDataSourcePostProcessor(
       ObjectProvider<ApplicationDatabase> database, ObjectProvider<Counters> counters) {
@@ -197,7 +197,7 @@ public final class FencedDataSourcePostProcessor
             });
     try {
       return (DataSource) proxy.getProxy(pool.getClass().getClassLoader());
-    } catch (AopConfigException | IllegalArgumentException | LinkageError e) {
+    } catch (AopConfigException | IllegalArgumentException | LinkageError _) {
       // A servlet container's class loader cannot see Spring, and a named module is not open to it.
       proxy.setProxyTargetClass(false);
       return (DataSource) proxy.getProxy();
@@ -210,7 +210,7 @@ public final class FencedDataSourcePostProcessor
       Connection lent = connection.unwrap(PoolHandle.class).connection();
       // A job's connection has another proxy, which tracks its statements.
       return lent instanceof ProxyConnection ? lent : lent.unwrap(ProxyConnection.class);
-    } catch (SQLException | RuntimeException | NoClassDefFoundError e) {
+    } catch (SQLException | RuntimeException | NoClassDefFoundError _) {
       // It is not fenced, or not HikariCP's, or has been evicted with its abandoned job.
       return connection;
     }

@@ -20,7 +20,7 @@ public final class OwnIncumbentSetup {
       throws SQLException {
     fenced =
         database.wantsFence()
-            ? database.findFence().filter(it -> !(database.get() instanceof FencedDataSource))
+            ? database.findFence().filter(_ -> !(database.get() instanceof FencedDataSource))
             : Optional.empty();
     if (fenced.isPresent() && database.properties().createTables()) {
       ApplicationDatabase.createTable(fenced.get());

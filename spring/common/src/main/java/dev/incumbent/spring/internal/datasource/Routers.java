@@ -38,7 +38,7 @@ public final class Routers {
   private static boolean wraps(DataSource source, String type) {
     try {
       return source.isWrapperFor(ClassUtils.forName(type, null));
-    } catch (ClassNotFoundException | LinkageError | SQLException | RuntimeException e) {
+    } catch (ClassNotFoundException | LinkageError | SQLException | RuntimeException _) {
       return false;
     }
   }
@@ -46,7 +46,7 @@ public final class Routers {
   private static boolean hasRoutingDriver(DataSource source) {
     try {
       return DRIVERS.matcher(source.unwrap(HikariDataSource.class).getJdbcUrl()).lookingAt();
-    } catch (LinkageError | SQLException | RuntimeException e) {
+    } catch (LinkageError | SQLException | RuntimeException _) {
       // It is another pool, or has no URL.
       return false;
     }

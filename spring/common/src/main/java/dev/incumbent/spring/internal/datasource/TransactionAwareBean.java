@@ -43,7 +43,7 @@ record TransactionAwareBean(ConfigurableListableBeanFactory beans, String name) 
       return new ClassPathResource(ClassUtils.getClassFileName(type), type)
           .getContentAsString(StandardCharsets.ISO_8859_1)
           .contains(PROXY.getSimpleName());
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -37,7 +37,7 @@ final class ClusterJobLifecycle
   /** False if the jobs of other contexts, and those scheduled in code, belong to a parent. */
   private final boolean ownsAll;
 
-  private volatile Controls controls = new Controls(() -> {}, names -> {}, () -> {}, names -> {});
+  private volatile Controls controls = new Controls(() -> {}, _ -> {}, () -> {}, _ -> {});
   private volatile @Nullable Observation observation;
   private volatile @Nullable Instant closingSince;
   private volatile boolean isRefreshed;

@@ -38,7 +38,7 @@ public final class ClusterJobProxies implements SmartInstantiationAwareBeanPostP
     proxy.setProxyTargetClass(true);
     try {
       return proxy.getProxy(bean.getClass().getClassLoader());
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       return bean; // Its class cannot have a subclass.
     }
   }

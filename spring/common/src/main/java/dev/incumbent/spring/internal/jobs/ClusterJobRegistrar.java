@@ -204,7 +204,7 @@ public final class ClusterJobRegistrar implements SmartLifecycle, CampaignPartic
   private static @Nullable Class<?> findType(ConfigurableListableBeanFactory beans, String name) {
     try {
       return AutoProxyUtils.determineTargetClass(beans, name);
-    } catch (RuntimeException | LinkageError e) {
+    } catch (RuntimeException | LinkageError _) {
       // A lazy bean whose class cannot be loaded. Spring's own annotation processors skip it too.
       return null;
     }

@@ -128,7 +128,7 @@ public class ClusterJobsEndpoint {
         throw e;
       }
       return Optional.empty();
-    } catch (IllegalArgumentException invalidName) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

@@ -120,7 +120,7 @@ public final class OpenView implements AutoCloseable {
       return ormHolder instanceof EntityManagerHolder holder
           ? Optional.of(holder.getEntityManager()).filter(EntityManager::isOpen)
           : Optional.empty();
-    } catch (IllegalStateException e) {
+    } catch (IllegalStateException _) {
       // It holds only a StatelessSession, which has no cache.
       return Optional.empty();
     }

@@ -184,7 +184,7 @@ public final class LeaderOnlyDeclarations {
     return active.isEmpty()
         ? Timing.NONE
         : new Timing(
-            active.get(0).scheduler(),
+            active.getFirst().scheduler(),
             active.stream().anyMatch(LeaderOnlyDeclarations::hasFixedDelay),
             active.stream().noneMatch(LeaderOnlyDeclarations::repeats),
             BeanMethods.isAsync(method),

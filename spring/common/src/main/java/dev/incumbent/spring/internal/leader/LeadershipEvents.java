@@ -96,7 +96,7 @@ public final class LeadershipEvents implements LeaderEvents {
     return Stream.of(thread.getStackTrace())
         .takeWhile(it -> !it.getClassName().equals(LeadershipEvents.class.getName()))
         .filter(it -> !FRAMEWORK.matcher(it.getClassName()).matches())
-        .reduce((inner, outer) -> outer)
+        .reduce((_, outer) -> outer)
         .map(it -> simpleName(it.getClassName()) + "." + it.getMethodName() + "()");
   }
 

@@ -47,7 +47,7 @@ public final class LockCounts implements LockListener {
   /** The counts of a name beyond the limit are discarded. */
   private Map<String, Long> of(String name) {
     return byName.size() < LockNames.MAX_REPORTED_NAMES || byName.containsKey(name)
-        ? byName.computeIfAbsent(name, any -> new TreeMap<>(NONE))
+        ? byName.computeIfAbsent(name, _ -> new TreeMap<>(NONE))
         : new HashMap<>();
   }
 

@@ -114,7 +114,7 @@ public final class PerShardPostProcessor extends AdvisingPostProcessor implement
     if (isChecking.compareAndSet(false, true)) {
       var _ = timer.scheduleWithFixedDelay(() -> check(System.nanoTime()), 1, 1, TimeUnit.SECONDS);
     }
-    return methods.computeIfAbsent(method, it -> created);
+    return methods.computeIfAbsent(method, _ -> created);
   }
 
   public synchronized void check(long nowNanos) {

@@ -139,7 +139,7 @@ public final class FenceRowCheck {
       if (stale.isPresent() && !dialects.of(connection).isStandby(connection)) {
         var _ = writer.identity().rejected(stale.get());
       }
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       // The server's role is unknown. The caller still gets the rejection, and its next one
       // decides.
     }

@@ -122,7 +122,7 @@ public final class FencedTransaction {
   /** The check of a streamed query, whose snapshot it starts. */
   public void checkWithoutLock(WatchedConnection connection) throws SQLException {
     FenceRowCheck.Hold read =
-        (dialect, same, scope, grant, idle) -> ((MysqlFenceDialect) dialect).read(same, scope);
+        (dialect, same, scope, _, _) -> ((MysqlFenceDialect) dialect).read(same, scope);
     var _ = check.hold(connection, writer, read, false);
   }
 

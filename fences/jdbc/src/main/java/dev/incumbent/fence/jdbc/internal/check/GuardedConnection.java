@@ -37,7 +37,7 @@ final class GuardedConnection {
             Proxy.newProxyInstance(
                 GuardedConnection.class.getClassLoader(),
                 new Class<?>[] {Connection.class},
-                (proxy, method, args) -> callConnection(target, method, args));
+                (_, method, args) -> callConnection(target, method, args));
   }
 
   static Connection around(Connection target, Runnable onFailedStatement) {
@@ -77,9 +77,7 @@ final class GuardedConnection {
     }
     if (answer instanceof Statement statement) {
       return DriverProxy.before(
-          Statement.class,
-          statement,
-          (proxy, method, args) -> callStatement(statement, method, args));
+          Statement.class, statement, (_, method, args) -> callStatement(statement, method, args));
     }
     if (answer instanceof ResultSet rows) {
       return guard(ResultSet.class, rows);
@@ -90,7 +88,7 @@ final class GuardedConnection {
   }
 
   private <T> T guard(Class<T> kind, T target) {
-    return DriverProxy.before(kind, target, (proxy, method, args) -> pass(target, method, args));
+    return DriverProxy.before(kind, target, (_, method, args) -> pass(target, method, args));
   }
 
   private @Nullable Object callStatement(

@@ -228,7 +228,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
 
   /** Skipped after a lost reply, because only a read can show the outcome of that update. */
   private boolean raiseIfFree(Connection connection, FenceDialect dialect) throws SQLException {
-    Optional<String> update = dialect.raiseIfFree().filter(it -> change instanceof ClaimChange);
+    Optional<String> update = dialect.raiseIfFree().filter(_ -> change instanceof ClaimChange);
     return update.isPresent()
         && !mayHaveRaised
         && cancelled.getCount() > 0

@@ -84,7 +84,7 @@ public final class ChangeRun {
       try {
         changing.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
         return;
-      } catch (TimeoutException e) {
+      } catch (TimeoutException _) {
         if (!evicting) {
           evicting = FenceDatabase.tryExecute(threads, eviction);
         }
@@ -108,7 +108,7 @@ public final class ChangeRun {
     inBackground(() -> abandon(changing));
     try {
       changing.get(CANCEL_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       // In some drivers, an abort waits for the blocked thread.
       inBackground(attempt::abort);
       throw outOfTime("no response");
@@ -126,7 +126,7 @@ public final class ChangeRun {
     attempt.cancel();
     try {
       changing.get(CANCEL_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       attempt.abort();
     } catch (ExecutionException | InterruptedException e) {
       LOG.log(Level.DEBUG, "The change of a fence row was abandoned", e);

@@ -97,7 +97,7 @@ public final class ClaimReceipts {
     if (isKnownClaimed(physical, claim)) {
       return true;
     }
-    String claimed = joint.take(claim, any -> true).orElse(null);
+    String claimed = joint.take(claim, _ -> true).orElse(null);
     if (claimed == null) {
       return false;
     }

@@ -210,7 +210,7 @@ public final class ClaimSurvey {
       return Optional.of(
               "the agent's database user may not terminate the sessions of %s. Grant it pg_signal_backend."
                   .formatted(String.join(", ", roles)))
-          .filter(it -> !roles.isEmpty());
+          .filter(_ -> !roles.isEmpty());
     } catch (SQLException | RuntimeException e) {
       LOG.log(Level.DEBUG, "The connection of a claim could not be examined", e);
       return Optional.empty();

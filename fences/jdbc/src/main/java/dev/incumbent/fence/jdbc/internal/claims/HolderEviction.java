@@ -62,7 +62,7 @@ public final class HolderEviction implements Runnable {
       if (awaitRaising()) {
         evict();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -87,7 +87,7 @@ public final class ConnectionLoan {
     isClosed = false;
     try {
       isClosed = pooled.isClosed();
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       isClosed = true;
     }
   }
@@ -95,7 +95,7 @@ public final class ConnectionLoan {
   static @Nullable Object call(@Nullable Object owner, String method) {
     try {
       return owner == null ? null : call(owner, owner.getClass().getMethod(method));
-    } catch (NoSuchMethodException e) {
+    } catch (NoSuchMethodException _) {
       return null;
     }
   }
@@ -103,7 +103,7 @@ public final class ConnectionLoan {
   static @Nullable Object call(@Nullable Object owner, Method method) {
     try {
       return method.invoke(owner);
-    } catch (ReflectiveOperationException | LinkageError e) {
+    } catch (ReflectiveOperationException | LinkageError _) {
       return null;
     }
   }

@@ -116,7 +116,7 @@ public final class JtaEnlistment {
   static @Nullable Method find(String type, String method) {
     try {
       return Class.forName(type, false, JtaEnlistment.class.getClassLoader()).getMethod(method);
-    } catch (ReflectiveOperationException | LinkageError e) {
+    } catch (ReflectiveOperationException | LinkageError _) {
       return null;
     }
   }
@@ -132,7 +132,7 @@ public final class JtaEnlistment {
     protected Optional<Method> computeValue(Class<?> type) {
       try {
         return Optional.of(type.getMethod(name));
-      } catch (NoSuchMethodException | LinkageError e) {
+      } catch (NoSuchMethodException | LinkageError _) {
         return Optional.empty();
       }
     }

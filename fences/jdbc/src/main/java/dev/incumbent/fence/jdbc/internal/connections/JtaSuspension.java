@@ -54,7 +54,7 @@ public final class JtaSuspension implements AutoCloseable {
       if (DBCP_MANAGER != null && pool.isWrapperFor(DBCP_MANAGER.getDeclaringClass())) {
         addManager(found, pool.unwrap(DBCP_MANAGER.getDeclaringClass()), DBCP_MANAGER);
       }
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       // A wrapper that hides its pool, or a routing data source without a target.
     }
     return found;

@@ -151,7 +151,7 @@ public final class LeaderConnections {
     boolean interrupted = Thread.interrupted();
     try {
       thread.join(millis);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       interrupted = true;
     }
     if (interrupted) {

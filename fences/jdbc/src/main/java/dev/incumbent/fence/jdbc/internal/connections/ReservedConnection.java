@@ -203,7 +203,7 @@ public final class ReservedConnection {
     return DriverProxy.before(
         Connection.class,
         connection,
-        (proxy, method, args) -> {
+        (_, method, args) -> {
           boolean closes = method.getName().equals("close");
           if (!closes && !method.getName().equals("abort")) {
             return DriverProxy.passToPool(connection, method, args);
@@ -237,7 +237,7 @@ public final class ReservedConnection {
         }
         fetch(List.of());
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -245,7 +245,7 @@ public final class ReservedConnection {
   private static boolean isValid(Connection connection) {
     try {
       return connection.isValid(VALIDATION_SECONDS);
-    } catch (SQLException | RuntimeException | OutOfMemoryError e) {
+    } catch (SQLException | RuntimeException | OutOfMemoryError _) {
       return false;
     }
   }

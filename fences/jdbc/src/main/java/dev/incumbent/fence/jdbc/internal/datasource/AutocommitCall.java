@@ -57,12 +57,12 @@ final class AutocommitCall {
       throws Throwable {
     boolean isBatch = method.getName().endsWith("Batch");
     // A batch can continue after a deadlock, in a new transaction.
-    boolean isData = !isBatch && SqlCommands.isDataStatement(commands.get(0));
+    boolean isData = !isBatch && SqlCommands.isDataStatement(commands.getFirst());
     mayRetry =
         !isBatch
             && !hasStream
             && PostgresDriver.isBehind(target)
-            && !SqlCommands.mayBeScript(commands.get(0));
+            && !SqlCommands.mayBeScript(commands.getFirst());
     try {
       return transaction.executeAlone(writer, commands, statement, isData, this::run);
     } catch (SQLException e) {

@@ -232,8 +232,8 @@ final class ConnectionTransaction {
     List<String> leading = isPostgres ? lock.prelude.add(commands) : List.of();
     if (leading.isEmpty()) {
       enter(worker);
-    } else if (!lock.isHeld() && mayDefer && SqlCommands.mayPrecedeCheck(commands.get(0))) {
-      if (!defersCheck(admit(worker), commands.get(0))) {
+    } else if (!lock.isHeld() && mayDefer && SqlCommands.mayPrecedeCheck(commands.getFirst())) {
+      if (!defersCheck(admit(worker), commands.getFirst())) {
         enter(worker);
       }
     } else {
@@ -463,7 +463,7 @@ final class ConnectionTransaction {
       throw FenceRefusals.begunByCommand(writer.innermost()).toException();
     }
     int fetchSize =
-        StreamedQuery.needsCursor(target, statement, commands.get(0))
+        StreamedQuery.needsCursor(target, statement, commands.getFirst())
             ? 0
             : statement.getFetchSize();
     if (fetchSize != 0) {
@@ -645,7 +645,7 @@ final class ConnectionTransaction {
   boolean isOpen() {
     try {
       return !closed && (isBegunByCommand() || !target.getAutoCommit());
-    } catch (SQLException e) {
+    } catch (SQLException _) {
       // The connection is lost, and so is its transaction.
       return false;
     }

@@ -78,7 +78,7 @@ public final class FencedConnection {
     rows.transactions().add(transaction);
     this.bound = bound == null ? null : FencedWriter.of(bound);
     this.owner = lastWriter(null);
-    InvocationHandler calls = watching((proxy, method, args) -> callConnection(method, args));
+    InvocationHandler calls = watching((_, method, args) -> callConnection(method, args));
     // Code that runs outside a leadership may cast a connection to an interface of its driver.
     this.fenced =
         owner == null
@@ -297,7 +297,7 @@ public final class FencedConnection {
       return DriverProxy.before(
           DatabaseMetaData.class,
           database,
-          (proxy, method, args) -> {
+          (_, method, args) -> {
             if (method.getReturnType() == ResultSet.class) {
               stream.end();
             }
@@ -317,7 +317,7 @@ public final class FencedConnection {
       return DriverProxy.before(
           Object.class,
           value,
-          (proxy, method, args) -> {
+          (_, method, args) -> {
             if (method.getName().startsWith("set") || method.getName().equals("truncate")) {
               requireLockForDriver("Blob." + method.getName() + "()");
             }
@@ -344,7 +344,7 @@ public final class FencedConnection {
 
   ResultSet fence(
       ResultSet rows, @Nullable Statement source, boolean mayFetch, boolean isStreamed) {
-    InvocationHandler plain = (proxy, method, args) -> callRows(rows, source, method, args);
+    InvocationHandler plain = (_, method, args) -> callRows(rows, source, method, args);
     InvocationHandler calls = isStreamed ? watching(stream.ending(plain)) : plain;
     return ResultSetDelegate.canReplace(rows)
         ? new GeneratedResultSet(rows, transaction::afterError, this::fence, calls)

@@ -86,7 +86,7 @@ public final class JtaTaskChecks {
             method.invoke(
                 transaction, Proxy.newProxyInstance(type[0].getClassLoader(), type, this));
             return true;
-          } catch (ReflectiveOperationException e) {
+          } catch (ReflectiveOperationException _) {
             return false;
           }
         }

@@ -52,7 +52,7 @@ final class KeptWarnings {
         found = found.getClass().getMethod(getter).invoke(found);
       }
       return !found.equals(0);
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException _) {
       return true;
     }
   }

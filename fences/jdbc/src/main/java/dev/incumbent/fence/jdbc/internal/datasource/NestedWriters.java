@@ -63,7 +63,7 @@ record NestedWriters(List<FencedWriter> all) {
   }
 
   FencedWriter innermost() {
-    return all.get(all.size() - 1);
+    return all.getLast();
   }
 
   /** The innermost writer, with the shortest remaining time of all the leaderships. */

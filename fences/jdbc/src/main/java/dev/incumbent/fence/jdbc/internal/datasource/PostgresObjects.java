@@ -63,7 +63,7 @@ final class PostgresObjects {
         LargeObjectManager.class.getMethod("open", long.class, int.class, boolean.class);
         LargeObjectManager.class.getMethod("createLO", int.class);
         LargeObjectManager.class.getMethod("delete", long.class);
-      } catch (NoSuchMethodException e) {
+      } catch (NoSuchMethodException _) {
         throw MissingHooks.rejection(
             "pgjdbc", "writes through its LargeObjectManager could bypass the fence");
       }

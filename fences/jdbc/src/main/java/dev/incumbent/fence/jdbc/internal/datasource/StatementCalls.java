@@ -153,7 +153,7 @@ final class StatementCalls implements InvocationHandler {
       Method method,
       @Nullable Object @Nullable [] args)
       throws Throwable {
-    boolean isTask = transaction.tasks.note(commands.get(0));
+    boolean isTask = transaction.tasks.note(commands.getFirst());
     return isTask && writer == null
         ? new TaskStatement(this, commands, method, args).execute(0)
         : execute(writer, commands, method, args);
@@ -183,7 +183,7 @@ final class StatementCalls implements InvocationHandler {
       }
     }
     if (writer == null && FencedConnection.isThreadWatched()) {
-      watched.identifyBefore(commands.get(0));
+      watched.identifyBefore(commands.getFirst());
     } else if (writer == null && settings < commands.size()) {
       watched.noteUnwatchedStatement();
     }
@@ -219,7 +219,7 @@ final class StatementCalls implements InvocationHandler {
       throw FencedConnection.updatableInAutocommit();
     }
     KeptWarnings kept = rows.dialect(target) instanceof MysqlFenceDialect ? warnings : null;
-    Object streamed = kept == null ? null : tryStream(writer, commands.get(0), method, args);
+    Object streamed = kept == null ? null : tryStream(writer, commands.getFirst(), method, args);
     return streamed != null
         ? streamed
         : new AutocommitCall(target, statement, method, args, kept)

@@ -95,7 +95,7 @@ final class StreamedQuery {
       return DriverProxy.isOf("com.mysql.", driver)
           && driver.getClass().getMethod("getProperties").invoke(driver) instanceof Properties it
           && it.getProperty("useCursorFetch", "").matches("(?i)true|yes");
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException _) {
       return false;
     }
   }

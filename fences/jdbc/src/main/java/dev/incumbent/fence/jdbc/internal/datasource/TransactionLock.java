@@ -84,7 +84,7 @@ final class TransactionLock {
   }
 
   FencedTransaction innermost() {
-    return taken.get(taken.size() - 1).fence();
+    return taken.getLast().fence();
   }
 
   void selectRows(NestedWriters worker) throws SQLException {

@@ -38,7 +38,7 @@ final class TransactionPrelude {
 
   /** Records commands that are about to run. Returns those of their statements that belong here. */
   List<String> add(List<String> commands) {
-    if (isOver || SqlCommands.takesSnapshot(commands.get(0))) {
+    if (isOver || SqlCommands.takesSnapshot(commands.getFirst())) {
       isOver = true;
       return List.of();
     }
@@ -95,6 +95,6 @@ final class TransactionPrelude {
   }
 
   private String show(String setting) throws SQLException {
-    return UnnamedStatements.column(target, "SHOW " + setting).get(0);
+    return UnnamedStatements.column(target, "SHOW " + setting).getFirst();
   }
 }

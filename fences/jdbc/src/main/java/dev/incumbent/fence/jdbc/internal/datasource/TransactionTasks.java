@@ -149,7 +149,7 @@ final class TransactionTasks {
   /** Runs SQL text of a task that may commit. The check covers it up to its first commit. */
   @Nullable Object executeCommitting(List<String> commands, DriverCall call) throws Throwable {
     Lineage before = lineage;
-    TaskCheck check = check(commands.size() > 1 || SqlCommands.mayBeScript(commands.get(0)));
+    TaskCheck check = check(commands.size() > 1 || SqlCommands.mayBeScript(commands.getFirst()));
     try (check) {
       return call.run();
     } finally {

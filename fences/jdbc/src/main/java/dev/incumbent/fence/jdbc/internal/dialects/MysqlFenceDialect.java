@@ -389,7 +389,7 @@ public final class MysqlFenceDialect implements FenceDialect {
         .anyMatch(row -> ENDS_ANY_SESSION.matcher(row).lookingAt())) {
       return EvictionReach.ALL;
     }
-    String user = UnnamedStatements.column(claims, "SELECT " + USER_NAME).get(0);
+    String user = UnnamedStatements.column(claims, "SELECT " + USER_NAME).getFirst();
     return new EvictionReach(
         USER_NAME + " = '" + user + "'",
         "the user that claims may not end the sessions of the user that writes",
@@ -399,7 +399,7 @@ public final class MysqlFenceDialect implements FenceDialect {
   @Override
   public String tableSchema(Connection connection) throws SQLException {
     return UnnamedStatements.column(connection, table.sql("SELECT COALESCE(DATABASE(), {empty})"))
-        .get(0);
+        .getFirst();
   }
 
   @Override

@@ -111,7 +111,7 @@ public final class DriverProxy {
   public static <T> @Nullable T unwrap(Wrapper wrapper, Class<T> type) {
     try {
       return wrapper.isWrapperFor(type) ? type.cast(wrapper.unwrap(type)) : null;
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException _) {
       return null;
     }
   }

@@ -39,7 +39,7 @@ public final class DruidWall {
       return url.contains(":h2:") || (config != null && isSet(config, "NoneBaseStatementAllow"))
           ? ""
           : "noneBaseStatementAllow=true";
-    } catch (ReflectiveOperationException | SQLException | RuntimeException e) {
+    } catch (ReflectiveOperationException | SQLException | RuntimeException _) {
       // No Druid, or a routing data source that has no target yet.
       return "";
     }

@@ -101,7 +101,7 @@ public final class UnnamedStatements {
           Class.forName(
               "org.postgresql.PGStatement", false, UnnamedStatements.class.getClassLoader());
       return true;
-    } catch (ClassNotFoundException e) {
+    } catch (ClassNotFoundException _) {
       return false;
     }
   }

@@ -25,7 +25,7 @@ final class BorrowedConnectionTest {
     DataSource pool =
         proxy(
             DataSource.class,
-            (self, method, args) -> {
+            (_, _, _) -> {
               throw new OutOfMemoryError(NO_THREAD);
             });
 
@@ -41,7 +41,7 @@ final class BorrowedConnectionTest {
       Connection lent =
           proxy(
               Connection.class,
-              (self, method, args) -> {
+              (_, method, args) -> {
                 if (method.getName().equals("close")) {
                   throw new OutOfMemoryError(NO_THREAD);
                 }

@@ -21,7 +21,7 @@ final class FailoverWatchStartTest {
   @Test
   void startsAfterAShortageOfThreadsWithoutAnotherCall() throws InterruptedException {
     Executor scarce =
-        task -> {
+        _ -> {
           starts.countDown();
           if (starts.getCount() > 0) {
             throw new OutOfMemoryError("unable to create native thread");
@@ -34,7 +34,7 @@ final class FailoverWatchStartTest {
     try {
       looping.await();
 
-      boolean unused = watch.noteReadOnlyError("old", System.nanoTime());
+      boolean _ = watch.noteReadOnlyError("old", System.nanoTime());
 
       assertThat(starts.await(10, TimeUnit.SECONDS)).isTrue();
     } finally {

@@ -63,7 +63,7 @@ public class HostedReplica implements Replica {
   private final Set<Long> connections = new TreeSet<>();
   private final TreeMap<Long, Candidacy> candidacies = new TreeMap<>();
   private final TreeMap<Long, Consumer<Optional<Result>>> queries = new TreeMap<>();
-  private Consumer<String> observer = name -> {};
+  private Consumer<String> observer = _ -> {};
   private Optional<CandidacySettings.PreferenceSettings> preference = Optional.empty();
   private long lastNumber;
   private long lastEventNanos;
@@ -131,7 +131,7 @@ public class HostedReplica implements Replica {
             mode == Mode.FAST_FAILOVER);
     var outages =
         Optional.of(new CandidacySettings.OutageSettings(settings.ttlMillis() * 6_000_000, fences))
-            .filter(it -> mode == Mode.SURVIVES_OUTAGES);
+            .filter(_ -> mode == Mode.SURVIVES_OUTAGES);
     OptionalLong none = OptionalLong.empty();
     toClient(
         new ClientEvent.Campaign(
