@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ class StoredErrorsTest {
   @ParameterizedTest
   @ValueSource(strings = {"a", "://", "://a:b", "?a", "?a=.", " -a", " -key ", "mysql ", " -u "})
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("client")
   void handlesALongText(String part) {
     assertThat(StoredErrors.redact("x://" + part.repeat(200_000))).startsWith("x://");
   }

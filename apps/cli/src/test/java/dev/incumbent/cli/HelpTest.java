@@ -3,6 +3,7 @@ package dev.incumbent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ class HelpTest {
   }
 
   @Test
+  @Tag("cli")
   void everyExampleIsShownAndParses() {
     HelpLayout.EXAMPLES.forEach((command, example) -> {
       assertThat(example).startsWith(command);

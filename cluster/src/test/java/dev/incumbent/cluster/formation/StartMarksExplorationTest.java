@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -157,6 +158,7 @@ class StartMarksExplorationTest {
   }
 
   @Test
+  @Tag("simulation")
   void s11_acceptsEveryGenuineDirectoryDespiteLossesDelaysAndInterruptions() throws IOException {
     int copied = 0;
     int late = 0;

@@ -134,6 +134,7 @@ final class LockSweepTest {
   }
 
   @Test
+  @Tag("simulation")
   void k6_takesAThousandLocksAtATime() {
     sweeper();
     holder("a#lock", 1_010).stop();

@@ -15,6 +15,7 @@ import dev.incumbent.election.Revocation;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** L-1 with a liveness lock in another store than the records, in virtual time. */
@@ -88,6 +89,7 @@ final class StoreBorrowedLockTest {
   }
 
   @Test
+  @Tag("simulation")
   void aRegainedLockIsAdvertisedAfterABoundedBackoff() {
     for (long seconds : new long[] {1, 2, 4, 8, 16, 32, 60, 60}) {
       assertBackoff(seconds * 1_000);

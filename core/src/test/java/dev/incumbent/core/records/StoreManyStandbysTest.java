@@ -7,9 +7,11 @@ import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.election.EndReason;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** L-1 for a standby that needs longer than a call timeout to read each of its records once. */
+@Tag("simulation")
 final class StoreManyStandbysTest {
   private static final long TTL = StoreWorld.TTL_MILLIS;
   private static final int ELECTIONS = 120;

@@ -15,11 +15,13 @@ import dev.incumbent.election.Revocation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A slow store delays work, but neither multiplies it nor costs a leadership. */
+@Tag("simulation")
 final class StoreOverloadTest {
   private static final int RUNS = 300;
 

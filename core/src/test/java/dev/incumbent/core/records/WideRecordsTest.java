@@ -13,6 +13,7 @@ import dev.incumbent.election.internal.LockNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class WideRecordsTest {
@@ -141,6 +142,7 @@ final class WideRecordsTest {
   }
 
   @Test
+  @Tag("simulation")
   void idleKeysDisplaceOnlyTheirOwnKind() {
     for (int i = 0; i < 2_300; i++) {
       for (var it : List.of(key(i), new LockNames.Stripe("z" + i, 1, false).election())) {

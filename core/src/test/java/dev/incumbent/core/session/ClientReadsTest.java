@@ -13,6 +13,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClientReadsTest {
@@ -179,6 +180,7 @@ class ClientReadsTest {
   }
 
   @Test
+  @Tag("simulation")
   void refusesMoreThanItsBoundOfReads() {
     ClientRig rig = new ClientRig();
     for (int call = 1; call <= ClientReads.MAX_PENDING; call++) {

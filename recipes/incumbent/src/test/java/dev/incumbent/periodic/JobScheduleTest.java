@@ -10,6 +10,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,6 +67,7 @@ class JobScheduleTest {
     "America/Santiago, PT24H, 00:00, 365",
     "Australia/Lord_Howe, PT24H, 02:10, 365",
   })
+  @Tag("client")
   void callersEveryTenMinutesRunOncePerPeriodAllYear(
       String zone, String period, String at, int expected) {
     JobSchedule schedule =

@@ -6,6 +6,7 @@ import dev.incumbent.jobs.internal.schedule.JobCodec;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +91,7 @@ class RepeatedClockJumpTest extends JobPlanFixture {
 
   @ParameterizedTest
   @ValueSource(longs = {3_127_078_553L, 3_127_080_428L})
+  @Tag("simulation")
   void seedsWithSeveralLongJumpsKeepTheRules(long seed) throws SQLException {
     assertThat(JobSimulation.violation(seed, Optional.empty())).isEmpty();
   }

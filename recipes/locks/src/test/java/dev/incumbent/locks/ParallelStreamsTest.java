@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * request run in one pool, whose size does not depend on the machine as the common pool's does.
  */
 @Isolated("one test uses the common pool")
+@Tag("client")
+@Tag("ci")
 class ParallelStreamsTest extends LockFixture {
   private final ForkJoinPool pool = new ForkJoinPool(8);
   private final CompletableFuture<Boolean> end = new CompletableFuture<>();

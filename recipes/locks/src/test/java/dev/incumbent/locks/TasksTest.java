@@ -30,9 +30,12 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of the tasks that a leader, a shard or a lock has started (S-3). */
+@Tag("client")
+@Tag("ci")
 class TasksTest extends LockFixture {
   private FencedDataSource database;
   private Locks orders;

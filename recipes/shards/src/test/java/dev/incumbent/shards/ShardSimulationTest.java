@@ -32,6 +32,8 @@ class ShardSimulationTest {
   }
 
   @Test
+  @Tag("simulation")
+  @Tag("ci")
   void h6_holdsInAFewSeeds() {
     Long seed = Long.getLong("shards.seed");
     int lateCloses = runWithHooks(seed == null ? LongStream.range(0, 15) : LongStream.of(seed));
@@ -88,6 +90,7 @@ class ShardSimulationTest {
   }
 
   @Test
+  @Tag("simulation")
   void h3_detectsMembersThatCheckOnlyTheHeldSlots() {
     assertThatThrownBy(
             () -> {

@@ -47,6 +47,7 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +77,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** {@link ClusterJob} on H2. */
 @Isolated
+@Tag("spring")
+@Tag("ci")
 class ClusterJobTest {
   static final Instant INSTANT = Instant.parse("2027-01-31T03:00:00Z");
 

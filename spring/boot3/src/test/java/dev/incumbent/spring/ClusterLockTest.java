@@ -36,6 +36,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** {@link ClusterLock} and {@link ClusterLocks}, on H2. */
 @Timeout(240)
+@Tag("spring")
+@Tag("ci")
 class ClusterLockTest {
   static final Duration PATIENCE = Duration.ofMinutes(1);
 

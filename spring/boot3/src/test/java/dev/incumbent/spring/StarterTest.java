@@ -24,10 +24,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** What the starter does for an application. Runs under each version of Spring Boot. */
+@Tag("spring")
+@Tag("ci")
 class StarterTest {
   /** Its successor has to wait until it is over. */
   private static final String SHORT_LEASE = "incumbent.ttl=5s";

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,8 @@ final class NewCoordinatorPageTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("kits")
+  @Tag("ci")
   void theAdapterOnThePageCompilesAndPasses() throws Exception {
     assertThat(compile(sources())).isEmpty();
     Path service = directory.resolve(SERVICE);

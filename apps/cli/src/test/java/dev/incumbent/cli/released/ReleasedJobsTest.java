@@ -19,6 +19,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,8 @@ import org.sqlite.SQLiteDataSource;
 @Timeout(180)
 @ParameterizedClass
 @EnumSource(value = Released.class, from = "V0_3")
+@Tag("cli")
+@Tag("ci")
 final class ReleasedJobsTest {
   @Parameter Released release;
   @TempDir Path directory;

@@ -25,12 +25,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which instants the hosts of {@code run --cron} run, in virtual time. */
+@Tag("cli")
 class CronCursorTest {
   private static final ElectionName ELECTION = new ElectionName("backup");
   private static final String NIGHTLY = "0 2 * * *";

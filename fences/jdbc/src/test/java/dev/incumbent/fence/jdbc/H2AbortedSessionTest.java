@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -21,6 +22,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * HikariCP does not know H2's error for a session that a claim has terminated, and never validates
  * a connection that is in constant use. The pool has one connection.
  */
+@Tag("h2")
 final class H2AbortedSessionTest {
   private final HikariDataSource pool = new HikariDataSource();
   private final TokenSpace space =

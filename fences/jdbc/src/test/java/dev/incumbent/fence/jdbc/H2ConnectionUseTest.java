@@ -3,8 +3,11 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.Connection;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("h2")
+@Tag("ci")
 final class H2ConnectionUseTest extends ConnectionUseContract {
   @Override
   Database database() {

@@ -1,5 +1,9 @@
 package dev.incumbent.fence.jdbc;
 
+import org.junit.jupiter.api.Tag;
+
+@Tag("h2")
+@Tag("ci")
 final class H2TaskTest extends TaskContract.WithSessions {
   @Override
   Database database() {

@@ -154,6 +154,7 @@ class IdleSimulationTest {
   }
 
   @Test
+  @Tag("simulation")
   void sharedRenewalsMakeIdleCallsAlmostIndependentOfTheElections() {
     long one = idleCalls(1, true, false);
     long many = idleCalls(20, true, false);
@@ -162,6 +163,7 @@ class IdleSimulationTest {
   }
 
   @Test
+  @Tag("simulation")
   void carriedRecordsReplaceMostIdleReads() {
     assertThat(idleCalls(5, false, true)).isLessThan(idleCalls(5, false, false) * 6 / 10);
     assertThat(idleCalls(5, true, true)).isLessThan(idleCalls(5, true, false) * 6 / 10);
