@@ -116,6 +116,12 @@ public final class SqlCommands {
 
   private static final Pattern SELECT = words("\\s*+SELECT\\b");
 
+  private static final Pattern WRITE_OR_WITH =
+      command("(?:INSERT|UPDATE|DELETE|MERGE|REPLACE|WITH)\\b");
+
+  /** H2's form of {@code RETURNING}. */
+  private static final Pattern DELTA_TABLE = words("\\b(?:FINAL|NEW|OLD)\\s++TABLE\\s*+\\(");
+
   private static final Pattern SELECT_OR_WITH = exemption("[\\s(]*+(?:SELECT|WITH)\\b");
 
   /** Escapes and comments that MySQL reads differently from {@link #split}. */
@@ -162,8 +168,20 @@ public final class SqlCommands {
         && unquoted(text).noneMatch(ROW_LOCK.asPredicate());
   }
 
+  /** Whether a statement that has returned a result set is a write, as with {@code RETURNING}. */
+  public static boolean isReturningWrite(String sql) {
+    return WRITE_OR_WITH.matcher(sql).lookingAt()
+        ? !isQuery(sql)
+        : (sql.contains("TABLE") || sql.contains("table")) && DELTA_TABLE.matcher(sql).find();
+  }
+
   /** Whether it may change or lock the application's rows. What is not recognized is a write. */
   public static boolean isApplicationWrite(String sql) {
+    if (isPlain(sql)
+        && !SELECT.matcher(sql).lookingAt()
+        && !sql.toLowerCase(Locale.ROOT).contains("incumbent_")) {
+      return true;
+    }
     return unquoted(sql)
         .filter(it -> !onlyReads(it) || ROW_LOCK.matcher(it).find())
         .filter(it -> !TRANSACTION_CONTROL.matcher(it).lookingAt())

@@ -4,6 +4,7 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Names;
 import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;
 import dev.incumbent.fence.jdbc.internal.datasource.JtaTaskChecks;
+import dev.incumbent.fence.jdbc.internal.datasource.JtaWrites;
 import dev.incumbent.fence.jdbc.internal.datasource.ThreadTransactions;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fencing.Claim;
@@ -46,10 +47,16 @@ public final class ElectionRows {
   private final Map<TokenSpace, Long> claimed = new ConcurrentHashMap<>();
 
   private final JtaTaskChecks jtaTasks;
+  private final JtaWrites jtaWrites;
 
   ElectionRows(JdbcFence table, DataSource application) {
     this.table = table;
     this.jtaTasks = new JtaTaskChecks(application, this);
+    this.jtaWrites = new JtaWrites(application);
+  }
+
+  public JtaWrites jtaWrites() {
+    return jtaWrites;
   }
 
   public JtaTaskChecks jtaTasks() {

@@ -6,7 +6,9 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.fencing.internal.SecondConnections;
 import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,6 +16,8 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 
@@ -72,6 +76,22 @@ record FencedScene(
   TestLeadership leadership(long token) {
     return new TestLeadership(
         new FencedWriter(space, new FencingToken(token), Scene.grant(token), () -> Scene.PLENTY));
+  }
+
+  /** Leads with a grant that no other test has, and counts its commits of changed rows. */
+  Reported reported(long token) throws InterruptedException {
+    GrantId grant = new GrantId(ThreadLocalRandom.current().nextLong(8, Long.MAX_VALUE), token);
+    Claim claim = new Claim(space, new FencingToken(token), grant, () -> Scene.PLENTY);
+    dataSource.fence().claim(claim);
+    AtomicInteger commits = new AtomicInteger();
+    var _ = SecondConnections.watch(grant, () -> true, commits::incrementAndGet);
+    return new Reported(new TestLeadership(Scene.writer(claim)), commits);
+  }
+
+  record Reported(TestLeadership work, AtomicInteger commits) {
+    <T> T run(boolean isTask, Callable<T> body) throws Exception {
+      return isTask ? inTask(work, body) : CurrentLeadership.call(work, body);
+    }
   }
 
   /** Runs the work as a task that this leadership has started, on the calling thread. */

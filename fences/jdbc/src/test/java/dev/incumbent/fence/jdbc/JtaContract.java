@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc;
 
 import static dev.incumbent.fence.jdbc.FencedDataSourceContract.insert;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -27,6 +28,8 @@ import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +95,43 @@ abstract class JtaContract {
       MANAGER.rollback();
     }
     pool.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  final void reportsAWriteOfTheLastFlushBeforeObserversRun(boolean isTask) throws Exception {
+    start(false);
+    var reported = scene.reported(6);
+    List<Integer> seen = new ArrayList<>();
+    MANAGER.begin();
+    MANAGER
+        .getTransaction()
+        .registerSynchronization(
+            new Synchronization() {
+              @Override
+              public void beforeCompletion() {}
+
+              @Override
+              public void afterCompletion(int status) {
+                seen.add(reported.commits().get());
+              }
+            });
+    new TransactionSynchronizationRegistryImple()
+        .registerInterposedSynchronization(
+            new Synchronization() {
+              @Override
+              public void beforeCompletion() {
+                assertThatCode(() -> reported.run(isTask, () -> insert(scene, "flushed", 6)))
+                    .doesNotThrowAnyException();
+                seen.add(reported.commits().get());
+              }
+
+              @Override
+              public void afterCompletion(int status) {}
+            });
+    MANAGER.commit();
+
+    assertThat(seen).containsExactly(0, 1);
   }
 
   @ParameterizedTest

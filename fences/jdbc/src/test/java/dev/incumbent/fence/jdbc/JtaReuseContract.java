@@ -158,6 +158,30 @@ abstract class JtaReuseContract {
     assertThat(scene.entries()).containsExactly("first", "second");
   }
 
+  @ParameterizedTest
+  @CsvSource({"DBCP, false", "DBCP, true", "ATOMIKOS, false", "ATOMIKOS, true"})
+  final void reportsEachCommitOfChangedRows(Pool pool, boolean isTask) throws Exception {
+    connect(pool).close();
+    var reported = scene.reported(6);
+    try (Connection connection = scene.dataSource().getConnection()) {
+      for (String entry : List.of("first", "undone", "second")) {
+        manager.begin();
+        reported.run(
+            isTask,
+            () -> {
+              scene.ledger().write(connection, entry, 6);
+              return true;
+            });
+        if (entry.equals("undone")) {
+          manager.rollback();
+        } else {
+          manager.commit();
+        }
+      }
+    }
+    assertThat(reported.commits()).hasValue(2);
+  }
+
   private Connection connect(Pool pool) throws Exception {
     scene = FencedScene.created(database(), pool == Pool.DBCP ? dbcp() : atomikos());
     scene.claim(5);

@@ -39,6 +39,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -338,6 +339,75 @@ abstract class TaskContract {
 
     assertThat(wouldWait).containsExactly(true);
     assertThat(isAwaited(work)).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  final void reportsACommitOfChangedRows(Way way) throws Exception {
+    var reported = scene.reported(6);
+    reported.run(true, () -> write(way, "entry"));
+
+    assertThat(reported.commits()).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  final void reportsNoCommitWithoutChangedRows(boolean isTask) throws Exception {
+    var reported = scene.reported(6);
+    try (Connection connection = scene.dataSource().getConnection()) {
+      Callable<Boolean> nothing =
+          () -> execute(connection, "SELECT 1", "DELETE FROM ledger WHERE scope = 'none'");
+      reported.run(isTask, nothing);
+      connection.setAutoCommit(false);
+      reported.run(isTask, () -> execute(connection, insertOf("undone")));
+      connection.rollback();
+      reported.run(isTask, nothing);
+      connection.commit();
+      reported.run(isTask, () -> execute(connection, insertOf("entry")));
+      assertThat(reported.commits()).hasValue(0);
+      connection.commit();
+    }
+    assertThat(reported.commits()).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  final void reportsAWriteThatHasReturnedARow(boolean isTask, boolean isExecute) throws Exception {
+    assumeTrue(database().dialect() != SqlDialect.MYSQL, "It has no RETURNING");
+    String delete = "DELETE FROM ledger WHERE scope = '" + scene.ledger().scope() + "'";
+    String sql =
+        switch (database().dialect()) {
+          case H2 -> "SELECT entry FROM OLD TABLE (" + delete + ")";
+          case POSTGRESQL ->
+              (isTask ? "WITH d AS (%s RETURNING entry) TABLE d" : "%s RETURNING entry")
+                  .formatted(delete);
+          default -> delete + " RETURNING entry";
+        };
+    insert(scene, "row", 0);
+    var reported = scene.reported(6);
+    List<String> returned = new ArrayList<>();
+    try (Connection connection = scene.dataSource().getConnection();
+        Statement statement = connection.createStatement()) {
+      boolean isSqlite = database().dialect() == SqlDialect.SQLITE;
+      connection.setAutoCommit(isExecute && !isSqlite);
+      Callable<ResultSet> query =
+          () ->
+              isExecute && statement.execute(sql)
+                  ? statement.getResultSet()
+                  : statement.executeQuery(sql);
+      for (int i = 0; i < (isExecute && isSqlite ? 1 : 2); i++) {
+        try (ResultSet rows = reported.run(isTask, query)) {
+          while (rows.next()) {
+            returned.add(rows.getString(1));
+          }
+        }
+        if (!connection.getAutoCommit()) {
+          connection.commit();
+        }
+        assertThat(reported.commits()).hasValue(1);
+      }
+    }
+    assertThat(returned).containsExactly("row");
   }
 
   static boolean isAwaited(TestLeadership work) {

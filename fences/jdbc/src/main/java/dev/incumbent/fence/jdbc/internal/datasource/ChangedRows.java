@@ -1,6 +1,7 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.fencing.internal.SqlCommands;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
@@ -8,27 +9,55 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Tells from a statement's result whether it has certainly changed the application's rows. */
+/**
+ * Tells from a statement's result whether it has changed the application's rows. It sends nothing
+ * to the server, and consumes no result.
+ *
+ * <p>A write that returns rows counts if it has returned one. For a writing {@code WITH}, those are
+ * the rows of its main query, because no driver reports more. What a procedure, a function or the
+ * driver's own API changes is not seen.
+ */
 final class ChangedRows {
-  /** It adds a row or fails, so it needs no count, which a rewritten batch or RETURNING lacks. */
+  /** It adds a row or fails, so it needs no count, which a rewritten batch lacks. */
   private static final Pattern PLAIN_INSERT =
       Pattern.compile("(?is)\\s*INSERT\\s+INTO\\b(?!.*\\b(SELECT|CONFLICT|DUPLICATE)\\b)");
 
   private ChangedRows() {}
 
-  static boolean areCertain(List<String> commands, Statement statement, @Nullable Object result)
-      throws SQLException {
-    boolean hasRows =
-        switch (result) {
-          case Number count -> count.longValue() > 0;
-          case int[] counts ->
-              Arrays.stream(counts).anyMatch(it -> it > 0 || (it < 0 && inserts(commands)));
-          case long[] counts ->
-              Arrays.stream(counts).anyMatch(it -> it > 0 || (it < 0 && inserts(commands)));
-          case null, default ->
-              Boolean.FALSE.equals(result) ? statement.getUpdateCount() > 0 : inserts(commands);
-        };
-    return hasRows && commands.stream().anyMatch(SqlCommands::isApplicationWrite);
+  /**
+   * @param result null for the change of an updatable result set
+   */
+  static boolean areShownBy(List<String> commands, Statement statement, @Nullable Object result) {
+    try {
+      return hasRows(commands, statement, result)
+          && commands.stream().anyMatch(SqlCommands::isApplicationWrite);
+    } catch (SQLException _) {
+      // The statement has succeeded, and must not fail for a question that the user did not ask.
+      return false;
+    }
+  }
+
+  private static boolean hasRows(
+      List<String> commands, Statement statement, @Nullable Object result) throws SQLException {
+    return switch (result) {
+      case null -> true;
+      case Number count -> count.longValue() > 0;
+      case int[] counts ->
+          Arrays.stream(counts).anyMatch(it -> it > 0 || (it < 0 && inserts(commands)));
+      case long[] counts ->
+          Arrays.stream(counts).anyMatch(it -> it > 0 || (it < 0 && inserts(commands)));
+      case Boolean hasResult when !hasResult -> statement.getUpdateCount() > 0;
+      default -> SqlCommands.isReturningWrite(commands.getFirst()) && hasRow(statement, result);
+    };
+  }
+
+  private static boolean hasRow(Statement statement, Object result) throws SQLException {
+    if (result instanceof ResultSet rows) {
+      return rows.isBeforeFirst();
+    }
+    // SQLite's driver hands a result out only once, so there it is assumed to have a row.
+    return statement.getConnection().getMetaData().getDatabaseProductName().equals("SQLite")
+        || (statement.getResultSet() instanceof ResultSet rows && rows.isBeforeFirst());
   }
 
   private static boolean inserts(List<String> commands) {

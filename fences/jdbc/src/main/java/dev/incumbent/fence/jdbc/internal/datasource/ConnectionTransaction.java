@@ -1,6 +1,7 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.election.internal.lineage.ParallelStreams;
 import dev.incumbent.error.IncumbentException;
@@ -14,7 +15,7 @@ import dev.incumbent.fence.jdbc.internal.connections.JtaEnlistment;
 import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
-import dev.incumbent.fencing.internal.SecondConnections;
+import dev.incumbent.fencing.internal.FencedCommits;
 import dev.incumbent.fencing.internal.SqlCommands;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,6 +23,7 @@ import java.sql.Savepoint;
 import java.sql.Statement;
 import java.sql.Wrapper;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,8 +102,14 @@ final class ConnectionTransaction {
   /** Work or a savepoint precedes the lock. Stays set when the transaction is adopted. */
   private boolean hasUnfencedWork;
 
-  /** Rows have certainly changed under a leadership that {@link SecondConnections} watches. */
+  /** A leader or a task has changed rows, so the commit is reported to {@link FencedCommits}. */
   private boolean hasChangedRows;
+
+  /** That change was in a JTA transaction, whose end this class may not see. */
+  private boolean isManaged;
+
+  /** The transaction is that of {@link #executeAlone}. */
+  private boolean isAlone;
 
   private Demarcation demarcation = Demarcation.JDBC;
 
@@ -339,20 +347,41 @@ final class ConnectionTransaction {
     hasUnfencedWork |= lock.noteSavepointEnd(savepoint, isReleased, mayBeOlder);
   }
 
-  /** Records the result of a fenced statement. */
+  /** Records the result of a statement, which is committed already in autocommit mode. */
   void noteResult(List<String> commands, Statement statement, @Nullable Object result)
       throws SQLException {
-    if (!hasChangedRows
-        && writer != null
-        && writer.all().stream().anyMatch(it -> SecondConnections.isWatched(it.grant()))) {
-      hasChangedRows = ChangedRows.areCertain(commands, statement, result);
+    if (writer == null && tasks.isEmpty() && tasks.managed.isEmpty()) {
+      return;
     }
+    if (commands.stream().anyMatch(SqlCommands::onlyRollsBack)) {
+      hasChangedRows = false;
+    } else if ((!hasChangedRows || isManaged)
+        && ChangedRows.areShownBy(commands, statement, result)) {
+      if (isInAutocommit()) {
+        FencedCommits.noteWrite(checkedLeaderships());
+      } else {
+        hasChangedRows = true;
+        isManaged = !isAlone && rows.jtaWrites().note(checkedLeaderships());
+      }
+    }
+  }
+
+  private List<Leadership> checkedLeaderships() {
+    return Stream.concat(
+            tasks.lineage.with(tasks.managed).leaderships().stream(),
+            writer == null ? Stream.empty() : writer.leaderships())
+        .toList();
+  }
+
+  /** Call this before a commit, and run the result once that has succeeded. */
+  Runnable prepareReport() {
+    List<Leadership> checked = hasChangedRows ? checkedLeaderships() : List.of();
+    return checked.isEmpty() ? () -> {} : () -> FencedCommits.noteWrite(checked);
   }
 
   /** Records a fenced statement that has succeeded. */
   void noteExecuted(String sql) {
     audit.add(sql, lock.isHeld());
-    hasChangedRows = hasChangedRows && SqlCommands.findSavepointRolledBackTo(sql).isEmpty();
     if (hasUnfencedWork) {
       SqlCommands.findSavepointSet(sql).ifPresent(lock::noteSavepoint);
       SqlCommands.findSavepointReleased(sql).ifPresent(name -> noteSavepointEnd(name, true));
@@ -471,6 +500,7 @@ final class ConnectionTransaction {
     }
     target.setAutoCommit(false);
     try {
+      isAlone = true;
       demarcation = isDataStatement ? Demarcation.ONE_STATEMENT : Demarcation.JDBC;
       if (writer == null) {
         return tasks.executeAndCommit(commands, statement, call);
@@ -495,6 +525,7 @@ final class ConnectionTransaction {
       }
       audit.rolledBack();
       reset();
+      isAlone = false;
       session.restore(statement, fetchSize);
     }
   }
@@ -537,12 +568,11 @@ final class ConnectionTransaction {
     }
     ensureLocked(worker);
     TaskCheck check = tasks.isEmpty() ? null : tasks.check(false);
+    Runnable report = prepareReport();
     try (check) {
       lock.commit(caller);
       audit.committed(true);
-      if (hasChangedRows) {
-        worker.all().forEach(it -> SecondConnections.noteCommit(it.grant()));
-      }
+      report.run();
       reset();
     } catch (SQLException | IncumbentException e) {
       throw checked(refuse(e));
@@ -685,6 +715,7 @@ final class ConnectionTransaction {
     refusal = null;
     hasUnreportedLoss = false;
     hasChangedRows = false;
+    isManaged = false;
     demarcation = Demarcation.JDBC;
     hasUnfencedWork = false;
   }

@@ -375,7 +375,9 @@ public final class FencedConnection {
       }
       transaction.enter(writer);
       Object answer = pass(rows, method, args);
-      transaction.audit(List.of("ResultSet." + name + "()"));
+      List<String> commands = List.of("ResultSet." + name + "()");
+      transaction.audit(commands);
+      transaction.noteResult(commands, rows.getStatement(), null);
       return answer;
     }
     if (name.equals("unwrap") && args != null && args[0] instanceof Class<?> type) {

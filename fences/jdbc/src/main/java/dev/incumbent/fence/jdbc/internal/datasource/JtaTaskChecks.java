@@ -4,11 +4,9 @@ import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fence.jdbc.ElectionRows;
 import dev.incumbent.fence.jdbc.internal.connections.ConnectionLoan;
 import dev.incumbent.fence.jdbc.internal.connections.JtaSuspension;
+import dev.incumbent.fence.jdbc.internal.connections.JtaSynchronization;
 import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -64,8 +62,7 @@ public final class JtaTaskChecks {
     }
   }
 
-  /** The {@code Synchronization} of javax, Jakarta or Atomikos. */
-  private final class Completion implements InvocationHandler {
+  private final class Completion extends JtaSynchronization {
     private final Object transaction;
     private final TaskCheck check = new TaskCheck(rows, this::isOver);
     private final boolean isRegistered;
@@ -75,23 +72,7 @@ public final class JtaTaskChecks {
 
     Completion(Object transaction) {
       this.transaction = transaction;
-      this.isRegistered = tryRegister();
-    }
-
-    private boolean tryRegister() {
-      for (Method method : transaction.getClass().getMethods()) {
-        if (method.getName().equals("registerSynchronization") && method.trySetAccessible()) {
-          Class<?>[] type = method.getParameterTypes();
-          try {
-            method.invoke(
-                transaction, Proxy.newProxyInstance(type[0].getClassLoader(), type, this));
-            return true;
-          } catch (ReflectiveOperationException _) {
-            return false;
-          }
-        }
-      }
-      return false;
+      this.isRegistered = tryRegister(transaction);
     }
 
     void add(Connection connection, Lineage more) throws SQLException {
@@ -108,26 +89,14 @@ public final class JtaTaskChecks {
     }
 
     @Override
-    public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] args)
-        throws ReflectiveOperationException {
-      switch (method.getName()) {
-        case "beforeCompletion" -> beforeCompletion();
-        case "afterCompletion" -> {
-          open.remove(transaction);
-          check.close();
-        }
-        case "equals" -> {
-          return args != null && args[0] == proxy;
-        }
-        default -> {
-          return method.invoke(this, args);
-        }
-      }
-      return null;
+    protected void afterCompletion(boolean hasCommitted) {
+      open.remove(transaction);
+      check.close();
     }
 
-    /** An exception rolls the transaction back. The pool lends its enlisted connection again. */
-    private void beforeCompletion() {
+    /** The pool lends its enlisted connection again. */
+    @Override
+    protected void beforeCompletion() {
       isCompleting = true;
       try {
         if (latest != null && !latest.isClosed()) {

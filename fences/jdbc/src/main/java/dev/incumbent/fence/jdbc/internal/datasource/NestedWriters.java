@@ -5,6 +5,7 @@ import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.internal.FenceRefusals;
+import dev.incumbent.fencing.internal.TimeLeft;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +61,11 @@ record NestedWriters(List<FencedWriter> all) {
 
   boolean includes(Leadership leadership) {
     return contains(all, FencedWriter.of(leadership));
+  }
+
+  /** Each writer has been made by {@link FencedWriter#of}. */
+  Stream<Leadership> leaderships() {
+    return all.stream().map(it -> ((TimeLeft) it.remaining()).leadership());
   }
 
   FencedWriter innermost() {

@@ -195,6 +195,7 @@ final class StatementCalls implements InvocationHandler {
       for (String sql : commands) {
         transaction.noteExecutedUnfenced(sql);
       }
+      transaction.noteResult(commands, statement, result);
       return result;
     } finally {
       // A batch or a script that fails may have written.

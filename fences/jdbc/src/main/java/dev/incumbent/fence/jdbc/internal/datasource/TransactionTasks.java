@@ -46,6 +46,9 @@ final class TransactionTasks {
   /** What the tasks remember, until the transaction is reset. */
   Lineage lineage = Lineage.NONE;
 
+  /** What the latest statement's task remembers, if its JTA transaction checks that instead. */
+  Lineage managed = Lineage.NONE;
+
   /**
    * SQL text has turned autocommit on, unnoticed by the driver. Until the driver's mode changes.
    */
@@ -80,6 +83,7 @@ final class TransactionTasks {
    */
   boolean note(String sql) throws SQLException {
     Lineage own = Lineage.ofWrite();
+    managed = Lineage.NONE;
     if ((own.isEmpty() && lineage.isEmpty()) || SqlCommands.onlyRollsBack(sql)) {
       return false;
     }
@@ -98,6 +102,7 @@ final class TransactionTasks {
     }
     if (!target.getAutoCommit() && rows.jtaTasks().join(target, lineage)) {
       audit.isTaskChecked = true;
+      managed = lineage;
       lineage = Lineage.NONE;
     }
     return !lineage.isEmpty();
@@ -150,8 +155,13 @@ final class TransactionTasks {
   @Nullable Object executeCommitting(List<String> commands, DriverCall call) throws Throwable {
     Lineage before = lineage;
     TaskCheck check = check(commands.size() > 1 || SqlCommands.mayBeScript(commands.getFirst()));
+    Runnable report = transaction.prepareReport();
     try (check) {
-      return call.run();
+      Object result = call.run();
+      if (commands.stream().anyMatch(SqlCommands::commits)) {
+        report.run();
+      }
+      return result;
     } finally {
       // A script may have started the next transaction.
       lineage = transaction.isInAutocommit() ? Lineage.NONE : before;
@@ -221,6 +231,7 @@ final class TransactionTasks {
       }
       throw e;
     }
+    transaction.noteResult(commands, statement, result);
     commitUnlocked(statement);
     return result;
   }
@@ -248,6 +259,7 @@ final class TransactionTasks {
     TaskCheck check = lineage.isEmpty() ? null : check(false);
     // SQLite's transaction outlasts a commit that finds the file busy.
     Lineage staying = lineage;
+    Runnable report = transaction.prepareReport();
     try (check) {
       if (caller instanceof Statement && PostgresDriver.isBehind(target)) {
         PostgresDriver.addWarnings(caller, PostgresDriver.commit(target));
@@ -259,6 +271,7 @@ final class TransactionTasks {
         h2.requireAlive(target);
       }
       audit.committed(false);
+      report.run();
     } finally {
       audit.rolledBack();
       transaction.reset();
