@@ -225,6 +225,11 @@ final class ArrowRules {
                 && layout.moduleOf(type) != Module.SIMULATION);
   }
 
+  /** No cycle among the source files of a package below the base, and of all packages below it. */
+  static ArchRule filesHaveNoCycle(Layout layout, String name) {
+    return filesHaveNoCycle(name, type -> layout.isBelow(type, name));
+  }
+
   private static ArchRule filesHaveNoCycle(String name, Predicate<JavaClass> covered) {
     SliceAssignment byFile =
         new SliceAssignment() {

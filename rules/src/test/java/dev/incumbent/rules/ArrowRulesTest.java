@@ -106,6 +106,24 @@ class ArrowRulesTest {
   }
 
   @Test
+  void theFilesAndFeaturesOfJobsHaveNoCycle() {
+    ArrowRules.filesHaveNoCycle(Layout.PROJECT, "jobs").check(Classes.PROJECT);
+    ArrowRules.packagesHaveNoCycle(Layout.PROJECT, "jobs.internal").check(Classes.PROJECT);
+  }
+
+  @Test
+  void detectsACycleThroughALoggerThatIsNamedAfterAClass() {
+    assertThat(
+            ArrowRules.filesHaveNoCycle(SEEDED, "jobs")
+                .evaluate(SEEDS)
+                .getFailureReport()
+                .getDetails())
+        .singleElement()
+        .asString()
+        .contains("FacadeUsesRunner", "RunnerLogsAsFacade");
+  }
+
+  @Test
   void commandsUsePorts() {
     ArrowRules.commandsUsePorts(Layout.PROJECT).check(Classes.PROJECT);
   }

@@ -63,13 +63,13 @@ final class DeterminismRules {
               "internal.schedule.JobCursor",
               "internal.polling.JobDispatcher",
               "internal.polling.JobLoad",
-              "JobPlan",
+              "internal.schedule.JobPlan",
               "internal.schedule.JobRow",
               "internal.schedule.JobTimeline",
               "internal.schedule.ScheduleChanges",
               "internal.schedule.ScheduleConflict",
-              "ScheduleWriteBack",
-              "SecondaryDelay")
+              "internal.schedule.ScheduleWriteBack",
+              "internal.schedule.SecondaryDelay")
           .map(name -> "dev.incumbent.jobs." + name)
           .toList();
 

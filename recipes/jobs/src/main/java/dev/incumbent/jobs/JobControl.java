@@ -3,8 +3,10 @@ package dev.incumbent.jobs;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.jobs.internal.schedule.JobCursor;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
 import dev.incumbent.jobs.internal.schedule.JobTimeline;
+import dev.incumbent.jobs.internal.schedule.Runs;
 import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.sql.Connection;
@@ -50,7 +52,7 @@ record JobControl(JobTable table, Connection connection, String job) {
         return next;
       }
     }
-    throw keepsChanging();
+    throw JobTable.keepsChanging();
   }
 
   /** A full cursor closes one of its gaps, and the gap between two skips can hold due instants. */
@@ -95,11 +97,12 @@ record JobControl(JobTable table, Connection connection, String job) {
         if (table.updateJob(connection, row.withRequest(Optional.empty())) && open.isEmpty()) {
           return true;
         }
-      } else if (table.updateRun(connection, open.get(), open.get().cancelled(reading.now()))) {
+      } else if (table.updateRun(
+          connection, open.get(), Runs.cancelled(open.get(), reading.now()))) {
         return true;
       }
     }
-    throw keepsChanging();
+    throw JobTable.keepsChanging();
   }
 
   private boolean change(BiFunction<JobRow, Instant, Optional<JobRow>> change) throws SQLException {
@@ -110,10 +113,6 @@ record JobControl(JobTable table, Connection connection, String job) {
         return changed.isPresent();
       }
     }
-    throw keepsChanging();
-  }
-
-  static SQLException keepsChanging() {
-    return new SQLException("The job's row keeps changing.");
+    throw JobTable.keepsChanging();
   }
 }

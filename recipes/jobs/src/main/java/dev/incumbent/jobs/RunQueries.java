@@ -1,16 +1,14 @@
 package dev.incumbent.jobs;
 
-import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.jobs.internal.schedule.JobCodec;
 import dev.incumbent.jobs.internal.table.JobTable;
+import dev.incumbent.jobs.internal.table.RecentRuns;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
-import java.util.stream.IntStream;
 import org.jetbrains.annotations.ApiStatus;
 
 /**
@@ -25,7 +23,6 @@ public record RunQueries(JobStore store) {
   /** A backslash would depend on MySQL's {@code sql_mode}. */
   private static final String LIKE = " LIKE LOWER(?) ESCAPE '!'";
 
-  private static final int MAX_LOOKUPS = 100;
   private static final int CONDITIONS_PER_QUERY = 50;
 
   /** The job's runs back to the one with this number, from 1; newest first. */
@@ -37,29 +34,7 @@ public record RunQueries(JobStore store) {
 
   /** The newest runs of each of these jobs, or of all if none is named; newest first. */
   public List<RunRecord> recent(List<String> jobs, int limit) {
-    String only = jobs.isEmpty() ? "" : " AND j.job IN (" + repeat(jobs.size(), ", ", "?") + ")";
-    String query = SELECT + "{table} j %s WHERE j.run = 0%s AND r.run > 0 ORDER BY r.run DESC";
-    return store.read((table, connection) ->
-        table.runs(
-            connection, query.formatted(joinRecent(table.dialect(), limit), only), jobs.toArray()));
-  }
-
-  /**
-   * No index orders a job's runs, so a range can read the whole table. Up to {@link #MAX_LOOKUPS}
-   * runs are therefore looked up by key, at a cost that does not depend on the history's size.
-   * PostgreSQL would still scan, but for the subquery.
-   */
-  private static String joinRecent(SqlDialect dialect, int limit) {
-    if (limit > MAX_LOOKUPS) {
-      return "JOIN {table} r ON r.job = j.job AND r.run > j.last_run - " + limit;
-    }
-    String key = "r.run = j.last_run - n.back AND r.job = j.job";
-    return IntStream.range(0, limit)
-            .mapToObj(it -> "SELECT " + it + " AS back")
-            .collect(Collectors.joining(" UNION ALL ", "CROSS JOIN (", ") n "))
-        + (dialect == SqlDialect.POSTGRESQL
-            ? "CROSS JOIN LATERAL (SELECT * FROM {table} r WHERE " + key + " LIMIT 1) r"
-            : "JOIN {table} r ON " + key);
+    return store.read(new RecentRuns(jobs, limit));
   }
 
   /**
@@ -123,7 +98,9 @@ public record RunQueries(JobStore store) {
 
   /** The last instant of a missed series; for any other entry, its only one. */
   public static Instant lastInstant(RunRecord run) {
-    return JobCodec.lastInstant(run);
+    return run.state() == RunState.MISSED
+        ? JobCodec.lastMissed(run.detail()).orElse(run.scheduledFor())
+        : run.scheduledFor();
   }
 
   /** The oldest run of each job that has lost earlier ones. */

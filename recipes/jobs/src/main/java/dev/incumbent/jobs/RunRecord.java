@@ -43,47 +43,4 @@ public record RunRecord(
   public boolean isCancelled() {
     return JobCodec.isCancellation(state, detail);
   }
-
-  RunRecord restarted(Instant now, String newRunner, long newToken) {
-    return new RunRecord(
-        job,
-        number,
-        scheduledFor,
-        requestedAt,
-        RunState.RUNNING,
-        attempts + 1,
-        failures,
-        now,
-        Optional.empty(),
-        Optional.empty(),
-        newRunner,
-        newToken,
-        detail);
-  }
-
-  RunRecord ended(
-      RunState result, int newFailures, Instant now, Optional<Instant> retry, String newDetail) {
-    return new RunRecord(
-        job,
-        number,
-        scheduledFor,
-        requestedAt,
-        result,
-        attempts,
-        newFailures,
-        startedAt,
-        Optional.of(now),
-        retry,
-        runner,
-        token,
-        newDetail);
-  }
-
-  RunRecord cancelled(Instant now) {
-    return ended(RunState.FAILED, failures, now, Optional.empty(), JobCodec.cancellation(detail));
-  }
-
-  RunRecord succeeded(Instant now) {
-    return ended(RunState.SUCCEEDED, failures, now, Optional.empty(), detail);
-  }
 }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.jobs.internal.schedule.JobCursor.ClosedRange;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.Runs;
 import dev.incumbent.jobs.internal.schedule.ScheduleChanges;
 import dev.incumbent.jobs.internal.schedule.ScheduleChanges.Change;
 import dev.incumbent.jobs.internal.table.JobTable;
@@ -122,7 +124,7 @@ class JobCodecTest {
 
   private List<String> cancel(int number, String error) throws SQLException {
     RunRecord run = run(number, "running", error);
-    assertThat(table.updateRun(connection, run, run.cancelled(NOW))).isTrue();
+    assertThat(table.updateRun(connection, run, Runs.cancelled(run, NOW))).isTrue();
     return columns(number, "state, detail");
   }
 

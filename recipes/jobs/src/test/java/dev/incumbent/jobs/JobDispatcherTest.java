@@ -12,6 +12,7 @@ import dev.incumbent.jobs.internal.polling.JobDispatcher;
 import dev.incumbent.jobs.internal.polling.JobDispatcher.Poll;
 import dev.incumbent.jobs.internal.polling.JobDispatcher.Upkeep;
 import dev.incumbent.jobs.internal.polling.JobLoad;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.sql.SQLException;

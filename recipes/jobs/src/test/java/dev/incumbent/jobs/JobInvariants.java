@@ -1,10 +1,12 @@
 package dev.incumbent.jobs;
 
-import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.internal.JobHold;
 import dev.incumbent.jobs.internal.problems.JobRollback;
 import dev.incumbent.jobs.internal.schedule.JobCursor;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
+import dev.incumbent.jobs.internal.schedule.JobPlan.Step;
 import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.Runs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -97,7 +99,7 @@ final class JobInvariants {
   }
 
   void deploying(JobDefinition job, Instant time) {
-    note(time, "deploying " + job.schedule() + " with catchUp " + job.catchUp());
+    note(time, "deploying " + job.schedule() + " with catchUp " + job.options().catchUp());
     intended.put(time, Set.of(JobSimulation.intended(job)));
   }
 
@@ -182,7 +184,7 @@ final class JobInvariants {
     Optional<RunRecord> open = latest.filter(JobRow::isOpen);
     if (open.isPresent()) {
       cancelledRuns.add(open.get().number());
-      remember(open.get().cancelled(time));
+      remember(Runs.cancelled(open.get(), time));
     } else {
       check(--openRequests >= 0, "J-5: a cancellation found neither a run nor a request");
     }
@@ -269,7 +271,7 @@ final class JobInvariants {
         // Either a later instant displaces it, and then runs, or it is too late.
         check(
             step.runs().size() > 1
-                || !run.scheduledFor().plus(job.skipAfter().orElseThrow()).isAfter(asOf),
+                || !run.scheduledFor().plus(job.options().skipAfter().orElseThrow()).isAfter(asOf),
             "J-6: a secondary's delay made " + run.scheduledFor() + " missed");
       }
     }
@@ -280,8 +282,8 @@ final class JobInvariants {
     RunRecord run = step.runs().getFirst();
     if (hasClockStepped
         || isRetryRequested
-        || job.catchUp() < 1_000
-        || job.skipAfter().isPresent()) {
+        || job.options().catchUp() < 1_000
+        || job.options().skipAfter().isPresent()) {
       return;
     }
     latest

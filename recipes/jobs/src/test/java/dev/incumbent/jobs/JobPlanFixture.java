@@ -2,7 +2,9 @@ package dev.incumbent.jobs;
 
 import dev.incumbent.jobs.internal.schedule.JobCodec;
 import dev.incumbent.jobs.internal.schedule.JobCursor;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.Runs;
 import dev.incumbent.jobs.internal.schedule.ScheduleChanges;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,7 +71,7 @@ abstract class JobPlanFixture {
     List<Instant> instants = new ArrayList<>();
     for (Optional<RunRecord> run = start(); run.isPresent(); run = start()) {
       instants.add(run.get().scheduledFor());
-      row = row.withLatest(run.get().succeeded(now));
+      row = row.withLatest(Runs.succeeded(run.get(), now));
     }
     return instants;
   }

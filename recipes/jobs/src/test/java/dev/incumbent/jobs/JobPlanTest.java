@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.jobs.internal.schedule.JobCodec;
 import dev.incumbent.jobs.internal.schedule.JobCursor;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
+import dev.incumbent.jobs.internal.schedule.Runs;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -45,13 +47,13 @@ class JobPlanTest extends JobPlanFixture {
   void aRunnerLingersOnlyAfterASuccessAndIfThatCannotCostTheNextInstant() {
     now = hour(1);
     RunRecord run = start().orElseThrow();
-    assertThat(mayLinger(HOURLY, run.succeeded(now))).isTrue();
+    assertThat(mayLinger(HOURLY, Runs.succeeded(run, now))).isTrue();
     assertThat(mayLinger(HOURLY, plan.failed(run, now, "boom"))).isFalse();
-    assertThat(mayLinger(HOURLY, run.succeeded(hour(2).minusSeconds(5)))).isFalse();
-    assertThat(mayLinger(cron("0 * * * * *"), run.succeeded(now))).isTrue();
-    assertThat(mayLinger(cron("0,15,45 * * * * *"), run.succeeded(now))).isFalse();
+    assertThat(mayLinger(HOURLY, Runs.succeeded(run, hour(2).minusSeconds(5)))).isFalse();
+    assertThat(mayLinger(cron("0 * * * * *"), Runs.succeeded(run, now))).isTrue();
+    assertThat(mayLinger(cron("0,15,45 * * * * *"), Runs.succeeded(run, now))).isFalse();
     JobDefinition urgent = HOURLY.skipAfter(Duration.ofSeconds(59));
-    assertThat(mayLinger(urgent, run.succeeded(now))).isFalse();
+    assertThat(mayLinger(urgent, Runs.succeeded(run, now))).isFalse();
   }
 
   private static boolean mayLinger(JobDefinition job, RunRecord run) {
@@ -177,7 +179,7 @@ class JobPlanTest extends JobPlanFixture {
     now = hour(1);
     RunRecord run = start().orElseThrow();
     assertThat(infoAt(hour(3)).overdue()).isEqualTo(Duration.ofHours(2));
-    row = row.withLatest(run.succeeded(hour(3)));
+    row = row.withLatest(Runs.succeeded(run, hour(3)));
 
     assertThat(runAt(hour(3))).containsExactly(hour(3));
   }

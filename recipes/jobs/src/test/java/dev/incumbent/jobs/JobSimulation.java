@@ -4,6 +4,7 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.jobs.JobInvariants.Coverage;
 import dev.incumbent.jobs.internal.JobHold;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
 import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
@@ -194,8 +195,8 @@ final class JobSimulation {
   private JobDefinition version(String schedule, ZoneOffset zone) {
     JobDefinition job =
         (schedule.isEmpty() ? JobDefinition.onRequest(JOB) : JobDefinition.of(JOB, schedule, zone))
-            .onUnknownOutcome(options.onUnknownOutcome())
-            .catchUp(options.catchUp())
+            .onUnknownOutcome(options.options().onUnknownOutcome())
+            .catchUp(options.options().catchUp())
             .timeout(Duration.ofMinutes(10));
     job = job.forRunner(retries);
     return random.nextInt(5) == 0 ? job.skipAfter(Duration.ofMinutes(4)) : job;

@@ -168,7 +168,7 @@ class JobSimulationTest {
         arguments(
             "an unknown outcome is never skipped",
             "JobPlan",
-            "? run.ended(RunState.UNKNOWN, run.failures(), now, Optional.empty(), why)",
+            "? Runs.ended(run, RunState.UNKNOWN, run.failures(), now, Optional.empty(), why)",
             "? runAgain(run, now, why)",
             "J-3"));
   }

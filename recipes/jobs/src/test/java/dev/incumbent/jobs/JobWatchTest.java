@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.jobs.internal.problems.JobWatch;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.Runs;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +34,7 @@ class JobWatchTest {
 
   private JobRow ran(JobRow row, Instant now) {
     JobRow running = started(row, now);
-    return running.withLatest(running.latest().orElseThrow().succeeded(now));
+    return running.withLatest(Runs.succeeded(running.latest().orElseThrow(), now));
   }
 
   private String poll(JobRow... rows) {

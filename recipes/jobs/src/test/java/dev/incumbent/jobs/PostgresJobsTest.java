@@ -9,6 +9,7 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
+import dev.incumbent.jobs.internal.runner.JobRunner;
 import dev.incumbent.jobs.internal.schedule.JobRow;
 import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.spi.ClientConfig;
@@ -301,7 +302,7 @@ class PostgresJobsTest extends JobControlContract {
         DAILY,
         (run, tx) -> {
           started.countDown();
-          Await.until(run::isStopping);
+          Await.until(run.state()::isStopping);
           write(tx, "finished");
         });
     startFirstRun();

@@ -2,7 +2,9 @@ package dev.incumbent.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.ScheduleConflict;
+import dev.incumbent.jobs.internal.schedule.ScheduleWriteBack;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,10 @@ package dev.incumbent.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.Runs;
+import dev.incumbent.jobs.internal.schedule.SecondaryDelay;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -131,7 +134,7 @@ class SecondaryDelayTest extends JobPlanFixture {
     now = hour(1);
     RunRecord run = start().orElseThrow();
     now = minute(130);
-    row = row.withLatest(run.succeeded(now));
+    row = row.withLatest(Runs.succeeded(run, now));
 
     assertThat(secondary(HOURLY, "b").dueAt(row, now)).contains(now.plusSeconds(2));
   }
@@ -178,7 +181,7 @@ class SecondaryDelayTest extends JobPlanFixture {
         RunRecord run = state.latest().orElseThrow();
         time = time.plusMillis(random.nextInt(6_000));
         boolean fails = random.nextInt(3) == 0;
-        state = state.withLatest(fails ? plan.failed(run, time, "") : run.succeeded(time));
+        state = state.withLatest(fails ? plan.failed(run, time, "") : Runs.succeeded(run, time));
       }
     }
     return history;

@@ -1,10 +1,13 @@
 package dev.incumbent.jobs;
 
-import dev.incumbent.jobs.JobPlan.Leader;
-import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.internal.polling.JobCampaign;
 import dev.incumbent.jobs.internal.polling.JobDispatcher;
+import dev.incumbent.jobs.internal.runner.JobRunner;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
+import dev.incumbent.jobs.internal.schedule.JobPlan.Leader;
+import dev.incumbent.jobs.internal.schedule.JobPlan.Step;
 import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.Runs;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -133,7 +136,7 @@ final class SimulatedCampaign implements JobCampaign {
   }
 
   private void attempt(RunRecord run) {
-    world.invariants.codeRuns(world.time, run, world.options.onUnknownOutcome());
+    world.invariants.codeRuns(world.time, run, world.options.options().onUnknownOutcome());
     Duration duration = world.oneIn(12) ? world.seconds(600) : world.seconds(10);
     replica.later(duration, () -> replica.next(() -> end(run, run.startedAt().plus(duration))));
   }
@@ -144,7 +147,7 @@ final class SimulatedCampaign implements JobCampaign {
           case 0, 1 -> plan.failed(run, now, "It threw.");
           case 2 -> plan.timedOut(run, now);
           case 3 -> plan.interrupted(run, now, "It was stopped.");
-          default -> run.succeeded(now);
+          default -> Runs.succeeded(run, now);
         };
     // The model of the fence rejects a stale result only until the takeover is in the world.table.
     // From

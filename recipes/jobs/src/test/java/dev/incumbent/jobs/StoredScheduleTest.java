@@ -2,6 +2,9 @@ package dev.incumbent.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.jobs.internal.schedule.JobPlan;
+import dev.incumbent.jobs.internal.schedule.Runs;
+import dev.incumbent.jobs.internal.schedule.ScheduleWriteBack;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -54,7 +57,7 @@ class StoredScheduleTest extends JobPlanFixture {
       assertThat(writeBack.polled(row, now, Duration.ofHours(hour).toNanos())).isEmpty();
       for (RunRecord run : start().stream().toList()) {
         started.add(run.scheduledFor());
-        row = row.withLatest(run.succeeded(now));
+        row = row.withLatest(Runs.succeeded(run, now));
       }
     }
 

@@ -6,6 +6,7 @@ import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.jobs.internal.problems.JobWatch;
 import dev.incumbent.jobs.internal.schedule.JobCodec;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
 import dev.incumbent.jobs.internal.schedule.ScheduleConflict;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;

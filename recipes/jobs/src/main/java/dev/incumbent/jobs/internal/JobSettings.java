@@ -9,7 +9,6 @@ import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.internal.table.JobTableAccess;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -46,13 +45,5 @@ public record JobSettings(
         .map(it -> it instanceof JobLifecycle lifecycle ? lifecycle.hold(job) : JobHold.NONE)
         .max(JobHold::compareTo)
         .orElse(JobHold.NONE);
-  }
-
-  public static <T extends Comparable<T>> void requireRange(String option, T value, T min, T max) {
-    Objects.requireNonNull(value, option);
-    if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-      throw new IllegalArgumentException(
-          "%s is %s, which is out of range. Use %s to %s.".formatted(option, value, min, max));
-    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.incumbent.jobs.internal;
 
-import dev.incumbent.jobs.Jobs;
+import static dev.incumbent.jobs.internal.JobLog.LOG;
+
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.logging.Handler;
@@ -14,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Boot's bridge included. That bridge and the console handler still work afterwards.
  */
 public final class ShutdownSafeLog {
-  private static final System.Logger LOG = System.getLogger(Jobs.class.getName());
-
   /** Empty if the application has given {@link System.Logger} another backend. */
   private final List<Handler> handlers =
       "java.logging".equals(LOG.getClass().getModule().getName())

@@ -1,12 +1,12 @@
 package dev.incumbent.jobs.internal.polling;
 
 import dev.incumbent.election.CoordinatorHealth;
-import dev.incumbent.jobs.JobPlan;
-import dev.incumbent.jobs.JobReporter;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.JobHold;
 import dev.incumbent.jobs.internal.polling.JobCampaign.Kind;
+import dev.incumbent.jobs.internal.runner.JobReporter;
 import dev.incumbent.jobs.internal.schedule.JobCodec;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.time.Duration;

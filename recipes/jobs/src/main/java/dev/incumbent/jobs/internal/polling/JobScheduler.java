@@ -1,27 +1,27 @@
 package dev.incumbent.jobs.internal.polling;
 
+import static dev.incumbent.jobs.internal.JobLog.LOG;
+
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.jobs.CronSchedule;
 import dev.incumbent.jobs.JobInfo;
-import dev.incumbent.jobs.JobPlan;
-import dev.incumbent.jobs.JobReporter;
-import dev.incumbent.jobs.JobRunner;
-import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.internal.JobHold;
 import dev.incumbent.jobs.internal.JobSettings;
 import dev.incumbent.jobs.internal.polling.JobDispatcher.Poll;
 import dev.incumbent.jobs.internal.polling.JobDispatcher.Upkeep;
 import dev.incumbent.jobs.internal.problems.JobWatch;
+import dev.incumbent.jobs.internal.runner.JobReporter;
+import dev.incumbent.jobs.internal.runner.JobRunner;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
 import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.threads.internal.Interrupts;
 import dev.incumbent.threads.internal.ThreadStarts;
-import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -50,7 +50,6 @@ import org.jspecify.annotations.Nullable;
  * is time to poll.
  */
 public final class JobScheduler implements JobDispatcher.Host {
-  private static final Logger LOG = System.getLogger(Jobs.class.getName());
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
   private static final Duration MAX_TICK = Duration.ofSeconds(30);
   private static final String NO_TABLE = "No job starts here until the job table is available: ";

@@ -4,8 +4,9 @@
  * ({@code JobLoad}), and how many jobs run at a time ({@code RunSlots}). {@code JobScheduler} and
  * {@code JobCandidate} perform these decisions, and shut the jobs down.
  *
- * <p>It may use the packages {@code problems}, {@code table} and {@code schedule}. Safety does not
- * depend on it: it passes each leadership to {@code JobRunner}, which reads the job's row again.
+ * <p>It may use the packages {@code problems}, {@code runner}, {@code table} and {@code schedule}.
+ * Safety does not depend on it: it passes each leadership to {@code JobRunner}, which reads the
+ * job's row again.
  *
  * <p>Start with {@link dev.incumbent.jobs.internal.polling.JobScheduler}.
  */

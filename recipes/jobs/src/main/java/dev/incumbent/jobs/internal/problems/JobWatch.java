@@ -1,16 +1,16 @@
 package dev.incumbent.jobs.internal.problems;
 
+import static dev.incumbent.jobs.internal.JobLog.LOG;
+
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.jobs.CronSchedule;
-import dev.incumbent.jobs.JobRunner;
-import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.RunRecord;
+import dev.incumbent.jobs.internal.runner.JobRunner;
 import dev.incumbent.jobs.internal.schedule.JobRow;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import dev.incumbent.jobs.internal.table.JobTableAccess;
-import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: the polling thread updates it, and any may read {@link #problems}.
  */
 public final class JobWatch {
-  private static final Logger LOG = System.getLogger(Jobs.class.getName());
 
   /** An event stays a problem for long enough that an alert reaches someone. */
   private static final Duration EVENT_REPORTED = Duration.ofHours(1);

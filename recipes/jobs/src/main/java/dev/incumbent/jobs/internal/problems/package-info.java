@@ -4,8 +4,8 @@
  * different time zone data ({@code ZoneMismatch}), and whether an attempt is unusually slow ({@code
  * SlowAttempts}).
  *
- * <p>It may use the packages {@code table} and {@code schedule}. It only reports: it writes
- * nothing, and changes no run.
+ * <p>It may use the packages {@code runner}, {@code table} and {@code schedule}. It only reports:
+ * it writes nothing, and changes no run.
  *
  * <p>Start with {@link dev.incumbent.jobs.internal.problems.JobWatch}.
  */

@@ -2,12 +2,12 @@ package dev.incumbent.jobs.internal.runner;
 
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.internal.SqlFence;
-import dev.incumbent.jobs.JobPlan;
-import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.jobs.internal.JobHold;
 import dev.incumbent.jobs.internal.JobSettings;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
+import dev.incumbent.jobs.internal.schedule.JobPlan.Step;
 import dev.incumbent.jobs.internal.schedule.JobRow;
 import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;

@@ -1,7 +1,6 @@
 package dev.incumbent.jobs.internal.schedule;
 
 import dev.incumbent.jobs.CronSchedule;
-import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -124,15 +123,13 @@ public final class JobCodec {
     return "Missed " + (first.equals(last) ? first : "every instant from " + first + " to " + last);
   }
 
-  /** The last instant of a missed series; for any other entry, its only one. */
-  public static Instant lastInstant(RunRecord run) {
-    Matcher series = MISSED_SERIES.matcher(run.detail());
+  /** The last instant in the {@code detail} of missed instants; empty if there is only one. */
+  public static Optional<Instant> lastMissed(String detail) {
+    Matcher series = MISSED_SERIES.matcher(detail);
     try {
-      return run.state() == RunState.MISSED && series.lookingAt()
-          ? Instant.parse(series.group(1))
-          : run.scheduledFor();
+      return series.lookingAt() ? Optional.of(Instant.parse(series.group(1))) : Optional.empty();
     } catch (DateTimeException _) {
-      return run.scheduledFor();
+      return Optional.empty();
     }
   }
 

@@ -4,8 +4,9 @@
  * ScheduleChanges}, {@code JobTimeline}) or a disagreement between replicas ({@code
  * ScheduleConflict}), and how these values are encoded in the table's columns ({@code JobCodec}).
  *
- * <p>It may use only the public values of jobs, and has no clock, thread or I/O. {@code JobPlan},
- * in the API's package, decides from these values what is due.
+ * <p>It may use only the public values of jobs, and has no clock, thread or I/O. {@code JobPlan}
+ * decides from these values what is due, {@code SecondaryDelay} how long a secondary waits, and
+ * {@code ScheduleWriteBack} when a replica stores its schedule again.
  *
  * <p>Start with {@link dev.incumbent.jobs.internal.schedule.JobRow}.
  */

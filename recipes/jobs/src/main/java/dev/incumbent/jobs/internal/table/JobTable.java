@@ -5,13 +5,14 @@ import static dev.incumbent.jobs.internal.schedule.JobCodec.MAX_DETAIL;
 import dev.incumbent.coordinators.jdbc.internal.OtherSchemas;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.fencing.internal.SqlFence;
-import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.jobs.internal.schedule.JobCodec;
 import dev.incumbent.jobs.internal.schedule.JobCursor;
+import dev.incumbent.jobs.internal.schedule.JobPlan.Step;
 import dev.incumbent.jobs.internal.schedule.JobRow;
 import dev.incumbent.jobs.internal.schedule.JobRow.Request;
 import dev.incumbent.jobs.internal.schedule.ScheduleChanges;
@@ -30,6 +31,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -598,9 +600,23 @@ public final class JobTable {
     }
   }
 
+  public static SQLException keepsChanging() {
+    return new SQLException("The job's row keeps changing.");
+  }
+
+  static <T> T withoutFence(Callable<T> work) throws SQLException {
+    try {
+      return FencedDataSource.withoutFence(work);
+    } catch (SQLException | RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   private static void executeUnfenced(Connection connection, String sql) throws SQLException {
     boolean _ =
-        JobTableAccess.withoutFence(() -> {
+        withoutFence(() -> {
           try (Statement statement = connection.createStatement()) {
             return statement.execute(sql);
           }

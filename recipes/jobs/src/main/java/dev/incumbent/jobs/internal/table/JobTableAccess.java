@@ -9,7 +9,6 @@ import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +43,7 @@ public final class JobTableAccess {
 
   /** Not through {@code unfenced()}, so that the fence notices a vanished primary (L-7). */
   public <T> T autoCommit(TableWork<T> work) throws SQLException {
-    return withoutFence(() -> {
+    return JobTable.withoutFence(() -> {
       DataSource pool = ApplicationPool.outsideTransactions(database);
       var suspension = new JtaSuspension(pool);
       try (suspension;
@@ -61,16 +60,6 @@ public final class JobTableAccess {
       T result = work.run(table(borrowed.connection()), borrowed.connection());
       borrowed.commit();
       return result;
-    }
-  }
-
-  static <T> T withoutFence(Callable<T> work) throws SQLException {
-    try {
-      return FencedDataSource.withoutFence(work);
-    } catch (SQLException | RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new IllegalStateException(e);
     }
   }
 }

@@ -1,12 +1,12 @@
-package dev.incumbent.jobs;
+package dev.incumbent.jobs.internal.schedule;
 
-import dev.incumbent.jobs.internal.schedule.JobCodec;
-import dev.incumbent.jobs.internal.schedule.JobCursor;
-import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.CronSchedule;
+import dev.incumbent.jobs.JobDefinition;
+import dev.incumbent.jobs.JobInfo;
+import dev.incumbent.jobs.RunRecord;
+import dev.incumbent.jobs.RunState;
+import dev.incumbent.jobs.UnknownOutcome;
 import dev.incumbent.jobs.internal.schedule.JobRow.Request;
-import dev.incumbent.jobs.internal.schedule.JobTimeline;
-import dev.incumbent.jobs.internal.schedule.ScheduleChanges;
-import dev.incumbent.jobs.internal.schedule.ScheduleConflict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Every decision about one job, as a function of its row and the database's time: what is due, what
@@ -23,13 +22,10 @@ import org.jetbrains.annotations.ApiStatus;
  *
  * @param replica the name under which this replica records its attempts
  * @param secondary present on a secondary replica
- * @hidden
  */
-@ApiStatus.Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not allow @hidden on a type.
 public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay> secondary) {
   /** Bounds a run that kills its process. */
-  static final int MAX_INTERRUPTIONS = 10;
+  public static final int MAX_INTERRUPTIONS = 10;
 
   /** After this many interruptions of one run, further ones are followed by the backoff. */
   private static final int IMMEDIATE_TAKEOVERS = 3;
@@ -37,7 +33,7 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
   private static final Duration MAX_BACKOFF = Duration.ofHours(1);
 
   /** Longer than a secondary's delay and its election. */
-  static final Duration RETRY_YIELD = Duration.ofSeconds(3);
+  public static final Duration RETRY_YIELD = Duration.ofSeconds(3);
 
   /** How long other replicas can take, beyond the lease, to replace a dead leader. */
   private static final Duration TAKEOVER = Duration.ofSeconds(10);
@@ -58,7 +54,7 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
    */
   public record Step(JobRow row, List<RunRecord> runs) {}
 
-  JobPlan(JobDefinition job) {
+  public JobPlan(JobDefinition job) {
     this(job, "", Optional.empty());
   }
 
@@ -68,7 +64,7 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
   }
 
   /** The row of a new job, which owes nothing from before now. */
-  JobRow created(long lastRun, Instant now) {
+  public JobRow created(long lastRun, Instant now) {
     return new JobRow(
         job.name(),
         0,
@@ -87,7 +83,7 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
    * The row after a deployment of this definition; empty if it stays as it is. The new schedule
    * owes nothing from before now, and the old one still owes what is due.
    */
-  Optional<JobRow> deployed(JobRow stored, Instant now) {
+  public Optional<JobRow> deployed(JobRow stored, Instant now) {
     String schedule = JobCodec.text(schedule(stored));
     if (schedule.equals(stored.schedule())) {
       return Optional.empty();
@@ -106,7 +102,7 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
    * The row after the clock went back to before a deployment, or returned from there; otherwise
    * empty. The job must run in the meantime, because the clock may have been ahead back then.
    */
-  static Optional<JobRow> rewound(JobRow row, Instant now) {
+  public static Optional<JobRow> rewound(JobRow row, Instant now) {
     JobCursor cursor = row.cursor();
     ScheduleChanges changes = row.changes().settled(now);
     if (cursor.positionAt(now).isEmpty()) {
@@ -121,7 +117,8 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
    * The row with a request to run now; empty if an earlier one is waiting. Only a request that
    * finds a retry waiting stands for that retry, so a later failure cannot consume it.
    */
-  static Optional<JobRow> requested(JobRow row, Optional<Instant> scheduledFor, Instant now) {
+  public static Optional<JobRow> requested(
+      JobRow row, Optional<Instant> scheduledFor, Instant now) {
     boolean awaitsRetry = row.openRun().isPresent() && !row.isRunning();
     Optional<Instant> instant = awaitsRetry ? scheduledFor : Optional.of(scheduledFor.orElse(now));
     return row.request().isPresent()
@@ -170,7 +167,7 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
     Duration attempt =
         Duration.between(run.startedAt(), run.finishedAt().orElseThrow()).plus(RETRY_YIELD);
     Instant end = run.retryAt().orElseThrow().plus(attempt);
-    for (int failures = run.failures() + 1; failures < job.maxAttempts(); failures++) {
+    for (int failures = run.failures() + 1; failures < job.options().maxAttempts(); failures++) {
       end = end.plus(minBackoff(failures).multipliedBy(5).dividedBy(4)).plus(attempt);
     }
     Optional<Instant> next = nextInstant(row, now);
@@ -213,7 +210,7 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
    * Whether the runner may keep the election for {@code time} after this result: no retry follows,
    * no campaign for the next instant starts meanwhile, and a crash could not make that one missed.
    */
-  boolean mayLinger(RunRecord run, Duration time) {
+  public boolean mayLinger(RunRecord run, Duration time) {
     Instant end = run.finishedAt().orElseThrow();
     return run.state() == RunState.SUCCEEDED
         && !run.isManual()
@@ -225,12 +222,12 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
   }
 
   /** Whether the run for {@code instant} still starts if it is late by less than {@code delay}. */
-  boolean toleratesDelay(Instant instant, Duration delay) {
+  public boolean toleratesDelay(Instant instant, Duration delay) {
     return !isDisplaced(instant, delay) && !isSkipped(delay);
   }
 
   /** Whether a dead or paused leader with that lease would make the next run missed. */
-  boolean needsShorterLease(Instant now, Duration lease) {
+  public boolean needsShorterLease(Instant now, Duration lease) {
     return isSkipped(lease)
         || job.schedule()
             .flatMap(it -> it.next(now))
@@ -239,14 +236,14 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
   }
 
   private boolean isSkipped(Duration delay) {
-    return job.skipAfter().filter(it -> it.compareTo(delay) < 0).isPresent();
+    return job.options().skipAfter().filter(it -> it.compareTo(delay) < 0).isPresent();
   }
 
   /** Whether later instants use up the job's {@code catchUp} within {@code delay}. */
   private boolean isDisplaced(Instant instant, Duration delay) {
     Instant limit = instant.plus(delay);
     Optional<Instant> displacing = Optional.of(instant);
-    for (int i = 0; i < job.catchUp() && displacing.isPresent(); i++) {
+    for (int i = 0; i < job.options().catchUp() && displacing.isPresent(); i++) {
       Instant previous = displacing.get();
       displacing = job.schedule().flatMap(it -> it.next(previous)).filter(limit::isAfter);
     }
@@ -260,7 +257,7 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
   }
 
   /** While a run waits for its next attempt, "run now" means that attempt. */
-  static boolean requestsRetry(JobRow row) {
+  public static boolean requestsRetry(JobRow row) {
     return row.request().filter(it -> it.scheduledFor().isEmpty()).isPresent();
   }
 
@@ -278,14 +275,17 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
       }
       JobRow answered = requestsRetry(row) ? row.withRequest(Optional.empty()) : row;
       return Optional.of(
-          append(answered, List.of(run.restarted(now, leader.name(), leader.token()))));
+          append(answered, List.of(Runs.restarted(run, now, leader.name(), leader.token()))));
     }
     if (startsRequest(row, now)) {
       Request request = row.request().orElseThrow();
       Instant instant = request.scheduledFor().orElse(request.at());
       RunRecord run =
-          unstarted(row.lastRun() + 1, instant, Optional.of(request.at()), now, leader)
-              .restarted(now, leader.name(), leader.token());
+          Runs.restarted(
+              unstarted(row.lastRun() + 1, instant, Optional.of(request.at()), now, leader),
+              now,
+              leader.name(),
+              leader.token());
       return Optional.of(append(row.withRequest(Optional.empty()), List.of(run)));
     }
     return Optional.of(
@@ -322,8 +322,12 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
     }
     if (chosen.isPresent()) {
       runs.add(
-          unstarted(row.lastRun() + runs.size() + 1, chosen.get(), Optional.empty(), now, leader)
-              .restarted(now, leader.name(), leader.token()));
+          Runs.restarted(
+              unstarted(
+                  row.lastRun() + runs.size() + 1, chosen.get(), Optional.empty(), now, leader),
+              now,
+              leader.name(),
+              leader.token()));
     }
     return append(
         row.withSchedule(row.schedule(), cursor, row.changes().passed(cursor.position(), now)),
@@ -332,24 +336,30 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
 
   private RunRecord missed(
       long number, Instant first, Instant last, String ending, Instant now, Leader leader) {
-    return unstarted(number, first, Optional.empty(), now, leader)
-        .ended(RunState.MISSED, 0, now, Optional.empty(), JobCodec.missed(first, last) + ending);
+    return Runs.ended(
+        unstarted(number, first, Optional.empty(), now, leader),
+        RunState.MISSED,
+        0,
+        now,
+        Optional.empty(),
+        JobCodec.missed(first, last) + ending);
   }
 
   /** The oldest due instant that the policy for missed instants still runs. */
   private Optional<Instant> choose(
       JobTimeline timeline, JobCursor cursor, Instant position, Instant now) {
-    Instant after = job.skipAfter().map(now::minus).filter(position::isBefore).orElse(position);
+    Instant after =
+        job.options().skipAfter().map(now::minus).filter(position::isBefore).orElse(position);
     Optional<Instant> oldest = cursor.next(timeline, after).filter(it -> isDue(it, now));
     Optional<Instant> beyondLimit = oldest;
-    for (int i = 0; i < job.catchUp() && beyondLimit.isPresent(); i++) {
+    for (int i = 0; i < job.options().catchUp() && beyondLimit.isPresent(); i++) {
       beyondLimit = cursor.next(timeline, beyondLimit.get()).filter(it -> isDue(it, now));
     }
     if (beyondLimit.isEmpty()) {
       return oldest;
     }
     Instant chosen = now.plusSeconds(1);
-    for (int i = 0; i < job.catchUp(); i++) {
+    for (int i = 0; i < job.options().catchUp(); i++) {
       chosen = cursor.latest(timeline, after, chosen.minusSeconds(1)).orElseThrow();
     }
     return Optional.of(chosen);
@@ -378,62 +388,69 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
   }
 
   /** The run after an attempt that exceeded its timeout, and may still have its effect. */
-  RunRecord timedOut(RunRecord run, Instant now) {
-    String why = "The attempt exceeded its timeout of " + job.timeout().orElseThrow() + ".";
-    return job.onUnknownOutcome() == UnknownOutcome.SKIP
+  public RunRecord timedOut(RunRecord run, Instant now) {
+    String why =
+        "The attempt exceeded its timeout of " + job.options().timeout().orElseThrow() + ".";
+    return job.options().onUnknownOutcome() == UnknownOutcome.SKIP
         ? interrupted(run, now, why)
         : failed(run, now, why);
   }
 
   /** The run after an attempt that failed. A requested run is not retried. */
-  RunRecord failed(RunRecord run, Instant now, String why) {
+  public RunRecord failed(RunRecord run, Instant now, String why) {
     int failures = run.failures() + 1;
-    return run.isManual() || failures >= job.maxAttempts()
-        ? run.ended(RunState.FAILED, failures, now, Optional.empty(), why)
-        : run.ended(
-            RunState.RETRYING, failures, now, Optional.of(now.plus(backoff(run, failures))), why);
+    return run.isManual() || failures >= job.options().maxAttempts()
+        ? Runs.ended(run, RunState.FAILED, failures, now, Optional.empty(), why)
+        : Runs.ended(
+            run,
+            RunState.RETRYING,
+            failures,
+            now,
+            Optional.of(now.plus(backoff(run, failures))),
+            why);
   }
 
   /** Replaces the result of an attempt that failed after its transaction had committed unfenced. */
-  static RunRecord endedEarly(RunRecord run, RunRecord result, Instant now) {
+  public static RunRecord endedEarly(RunRecord run, RunRecord result, Instant now) {
     String why =
         "The run is not retried, because a transaction ended before its commit and may have committed, as in a procedure. Check its effects. ";
     return result.state() == RunState.RETRYING || result.state() == RunState.FAILED
-        ? run.ended(
-            RunState.FAILED, run.failures() + 1, now, Optional.empty(), why + result.detail())
+        ? Runs.ended(
+            run, RunState.FAILED, run.failures() + 1, now, Optional.empty(), why + result.detail())
         : result;
   }
 
   /** Replaces a retry that would repeat what a second connection has committed (J-1). */
-  RunRecord committedElsewhere(RunRecord run, RunRecord result, Instant now) {
+  public RunRecord committedElsewhere(RunRecord run, RunRecord result, Instant now) {
     String why =
         "The attempt committed changes on a second connection, outside the job's transaction, so a retry would repeat them. Write in the job's transaction, or set maxAttempts if they are safe to repeat. ";
     boolean isRetried = result.state() == RunState.RETRYING && result.failures() > run.failures();
-    return isRetried && !job.setsMaxAttempts()
-        ? run.ended(
-            RunState.FAILED, result.failures(), now, Optional.empty(), why + result.detail())
+    return isRetried && !job.options().setsMaxAttempts()
+        ? Runs.ended(
+            run, RunState.FAILED, result.failures(), now, Optional.empty(), why + result.detail())
         : result;
   }
 
   /** The run after an attempt that was cut short by a crash, a lost lease or a shutdown. */
-  RunRecord interrupted(RunRecord run, Instant now, String why) {
-    return job.onUnknownOutcome() == UnknownOutcome.SKIP
-        ? run.ended(RunState.UNKNOWN, run.failures(), now, Optional.empty(), why)
+  public RunRecord interrupted(RunRecord run, Instant now, String why) {
+    return job.options().onUnknownOutcome() == UnknownOutcome.SKIP
+        ? Runs.ended(run, RunState.UNKNOWN, run.failures(), now, Optional.empty(), why)
         : runAgain(run, now, why);
   }
 
   /** The run after an attempt that is safe to repeat, and that has not failed. */
-  RunRecord runAgain(RunRecord run, Instant now, String why) {
+  public RunRecord runAgain(RunRecord run, Instant now, String why) {
     int interruptions = run.attempts() - run.failures();
     if (interruptions >= MAX_INTERRUPTIONS) {
       String total = "The run was interrupted " + interruptions + " times. " + why;
-      return run.ended(RunState.FAILED, run.failures(), now, Optional.empty(), total);
+      return Runs.ended(run, RunState.FAILED, run.failures(), now, Optional.empty(), total);
     }
     Duration delay =
         interruptions <= IMMEDIATE_TAKEOVERS
             ? Duration.ZERO
             : backoff(run, interruptions - IMMEDIATE_TAKEOVERS);
-    return run.ended(RunState.RETRYING, run.failures(), now, Optional.of(now.plus(delay)), why);
+    return Runs.ended(
+        run, RunState.RETRYING, run.failures(), now, Optional.of(now.plus(delay)), why);
   }
 
   /** Adds up to a quarter, so that jobs that failed on each other do not meet again. */
@@ -445,7 +462,7 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
   }
 
   private Duration minBackoff(int failures) {
-    Duration first = job.backoff();
+    Duration first = job.options().backoff();
     Duration limit = first.compareTo(MAX_BACKOFF) > 0 ? first : MAX_BACKOFF;
     Duration doubled = first.multipliedBy(1L << Math.min(failures - 1, 30));
     return doubled.compareTo(limit) > 0 ? limit : doubled;

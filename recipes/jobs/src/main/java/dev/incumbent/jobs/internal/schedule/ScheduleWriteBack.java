@@ -1,8 +1,7 @@
-package dev.incumbent.jobs;
+package dev.incumbent.jobs.internal.schedule;
 
-import dev.incumbent.jobs.internal.schedule.JobCodec;
-import dev.incumbent.jobs.internal.schedule.JobRow;
-import dev.incumbent.jobs.internal.schedule.ScheduleConflict;
+import dev.incumbent.jobs.CronSchedule;
+import dev.incumbent.jobs.JobDefinition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -15,19 +14,19 @@ import java.util.OptionalLong;
  * <p>It cannot wait until nothing is due, which is never for a job that is paused or always behind.
  * {@link ScheduleConflict} keeps the due instants instead.
  */
-final class ScheduleWriteBack {
+public final class ScheduleWriteBack {
   /** Bounds the writes while replicas disagree, apart from one for each waiting instant. */
-  static final Duration DELAY = Duration.ofSeconds(10);
+  public static final Duration DELAY = Duration.ofSeconds(10);
 
   private final JobDefinition job;
   private OptionalLong differsSinceNanos = OptionalLong.empty();
 
-  ScheduleWriteBack(JobDefinition job) {
+  public ScheduleWriteBack(JobDefinition job) {
     this.job = job;
   }
 
   /** Notes a poll, and returns the row to write, if any. */
-  Optional<JobRow> polled(JobRow row, Instant now, long nanos) {
+  public Optional<JobRow> polled(JobRow row, Instant now, long nanos) {
     Optional<CronSchedule> own = job.scheduleGiven(row.schedule());
     if (JobCodec.text(own).equals(row.schedule())) {
       reset();
@@ -42,7 +41,7 @@ final class ScheduleWriteBack {
   }
 
   /** Notes that the table has this replica's schedule. */
-  void reset() {
+  public void reset() {
     differsSinceNanos = OptionalLong.empty();
   }
 }

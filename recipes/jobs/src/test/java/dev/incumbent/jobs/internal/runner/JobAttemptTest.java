@@ -1,10 +1,12 @@
-package dev.incumbent.jobs;
+package dev.incumbent.jobs.internal.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
-import dev.incumbent.jobs.JobAttempt.Ending;
+import dev.incumbent.jobs.RunRecord;
+import dev.incumbent.jobs.RunState;
+import dev.incumbent.jobs.internal.runner.JobAttempt.Ending;
 import dev.incumbent.jobs.internal.table.JobTableAccess;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
@@ -52,8 +54,8 @@ final class JobAttemptTest {
             "a",
             1,
             "");
-    JobRun run =
-        new JobRun(
+    AttemptState run =
+        new AttemptState(
             record,
             false,
             leadership,

@@ -1,4 +1,4 @@
-package dev.incumbent.jobs;
+package dev.incumbent.jobs.internal.runner;
 
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.ElectionName;
@@ -9,11 +9,18 @@ import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.internal.EarlyEnds;
-import dev.incumbent.jobs.JobAttempt.Ending;
+import dev.incumbent.jobs.JobDefinition;
+import dev.incumbent.jobs.JobListener;
+import dev.incumbent.jobs.JobRun;
+import dev.incumbent.jobs.JobTask;
+import dev.incumbent.jobs.RunRecord;
+import dev.incumbent.jobs.RunState;
+import dev.incumbent.jobs.UnknownOutcome;
 import dev.incumbent.jobs.internal.JobSettings;
-import dev.incumbent.jobs.internal.runner.JobResultWriter;
-import dev.incumbent.jobs.internal.runner.JobStepWriter;
-import dev.incumbent.jobs.internal.runner.RemoteWorker;
+import dev.incumbent.jobs.internal.runner.JobAttempt.Ending;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
+import dev.incumbent.jobs.internal.schedule.Runs;
+import dev.incumbent.jobs.internal.schedule.SecondaryDelay;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,7 +29,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,11 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: {@link #lead} and {@link #outlastStandbys} on the leader's thread, for one leadership
  * at a time; the rest on any thread.
- *
- * @hidden
  */
-@ApiStatus.Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not allow @hidden on a type.
 public final class JobRunner {
   /** This replica stops campaigning for a job that has left so many threads behind. */
   public static final int MAX_HUNG_THREADS = 3;
@@ -86,14 +88,14 @@ public final class JobRunner {
    */
   private volatile boolean cancelled;
 
-  JobRunner(
+  public JobRunner(
       JobDefinition job,
       boolean transactional,
       JobTask task,
       JobSettings settings,
       JobListener listener,
       @Nullable JobRunner earlier) {
-    if (transactional && job.onUnknownOutcome() == UnknownOutcome.SKIP) {
+    if (transactional && job.options().onUnknownOutcome() == UnknownOutcome.SKIP) {
       throw new IllegalArgumentException(
           "Job '%s' is transactional, so its outcome is never unknown. Remove onUnknownOutcome(SKIP)."
               .formatted(job.name()));
@@ -103,7 +105,7 @@ public final class JobRunner {
     hung = earlier == null ? new CopyOnWriteArrayList<>() : earlier.hung;
     Optional<SecondaryDelay> delay =
         settings.secondary() ? Optional.of(SecondaryDelay.of(job)) : Optional.empty();
-    this.plan = new JobPlan(job.forRunner(transactional), settings.candidate().value(), delay);
+    this.plan = new JobPlan(job, settings.candidate().value(), delay);
     this.transactional = transactional;
     this.task = task;
     this.worker = RemoteWorker.of(task);
@@ -119,20 +121,21 @@ public final class JobRunner {
   }
 
   /** A runner of the same code for another definition. */
-  JobRunner redefined(JobDefinition job) {
+  public JobRunner redefined(JobDefinition job) {
     return new JobRunner(job, transactional, task, settings, listener, this);
   }
 
   /** Built once, so that invalid fences are rejected when the job is added. */
   private static CampaignConfig.Builder campaign(
       JobDefinition job, boolean transactional, JobSettings settings) {
-    Stream<Fence> fences = Stream.concat(settings.fences().stream(), job.fences().stream());
+    Stream<Fence> fences =
+        Stream.concat(settings.fences().stream(), job.options().fences().stream());
     CampaignConfig.Builder config =
         CampaignConfig.of(
                 new ElectionName(ElectionKind.JOB_PREFIX + job.name()), settings.candidate())
             .fencedBy(fences.distinct().toArray(Fence[]::new))
             .finishAfterLoss();
-    return transactional && job.fastFailover() ? config.fastFailover() : config;
+    return transactional && job.options().fastFailover() ? config.fastFailover() : config;
   }
 
   public CampaignConfig campaign() {
@@ -141,6 +144,10 @@ public final class JobRunner {
 
   public CampaignConfig campaignIfVacant() {
     return campaignIfVacant;
+  }
+
+  public boolean isTransactional() {
+    return transactional;
   }
 
   public JobPlan plan() {
@@ -258,7 +265,8 @@ public final class JobRunner {
       for (RunRecord run : written.get()) {
         if (run.state() == RunState.RUNNING) {
           attempt(
-              new JobRun(run, hasOwnKey(run), leadership, settings.access(), () -> shuttingDown));
+              new AttemptState(
+                  run, hasOwnKey(run), leadership, settings.access(), () -> shuttingDown));
           return;
         }
         reporter.report(run, null);
@@ -274,19 +282,19 @@ public final class JobRunner {
             && settings.access().autoCommit((table, it) -> table.lacksRevision(it, run)));
   }
 
-  private void attempt(JobRun run) throws SQLException, InterruptedException {
+  private void attempt(AttemptState run) throws SQLException, InterruptedException {
     reporter.starting(run);
     JobAttempt attempt = new JobAttempt(run, task, classLoader);
     current = Optional.of(attempt);
     if (cancelled) {
       attempt.stop();
     }
-    worker.start(run, run.record(), transactional, settings.database().schema());
+    worker.start(new JobRun(run), run.record(), transactional, settings.database().schema());
     Ending ending;
     boolean hasEndedEarly;
     EarlyEnds.watch(run.leadership().grant());
     try {
-      ending = attempt.run(plan.job().timeout());
+      ending = attempt.run(plan.job().options().timeout());
     } finally {
       hasEndedEarly = EarlyEnds.stopWatching(run.leadership().grant());
     }
@@ -327,7 +335,7 @@ public final class JobRunner {
   }
 
   /** What to record, unless the job's own transaction has recorded a success. */
-  private RunRecord result(JobRun run, Ending ending, @Nullable Throwable error) {
+  private RunRecord result(AttemptState run, Ending ending, @Nullable Throwable error) {
     RunRecord started = run.record();
     Instant now = run.now();
     if (ending != Ending.TIMED_OUT && worker.isDeclined()) {
@@ -338,7 +346,7 @@ public final class JobRunner {
       case RETURNED ->
           transactional
               ? plan.failed(started, now, "The job returned, but its transaction did not commit.")
-              : started.succeeded(now);
+              : Runs.succeeded(started, now);
       case THREW ->
           RemoteWorker.isInterruption(error)
               ? plan.interrupted(started, now, JobReporter.describe(error))

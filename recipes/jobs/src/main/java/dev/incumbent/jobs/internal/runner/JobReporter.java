@@ -1,8 +1,11 @@
-package dev.incumbent.jobs;
+package dev.incumbent.jobs.internal.runner;
 
+import dev.incumbent.jobs.JobDefinition;
+import dev.incumbent.jobs.JobListener;
+import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.JobSettings;
 import dev.incumbent.jobs.internal.ShutdownSafeLog;
-import dev.incumbent.jobs.internal.runner.RemoteWorker;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import dev.incumbent.spi.Secrets;
 import dev.incumbent.spi.internal.Causes;
@@ -11,18 +14,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
-import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reports a job's attempts and results to the log and the listener.
  *
  * <p>Threads: {@link #noteFullSlots} on the polling thread, the rest on the leader's.
- *
- * @hidden
  */
-@ApiStatus.Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not allow @hidden on a type.
 public final class JobReporter {
   private final JobPlan plan;
   private final JobSettings settings;
@@ -57,11 +55,11 @@ public final class JobReporter {
         .ifPresent(it -> instantWithoutSlot = it);
   }
 
-  void starting(JobRun run) {
+  void starting(AttemptState run) {
     log.log(Level.DEBUG, "Starting " + run + " with token " + run.leadership().token(), null);
   }
 
-  void leftBehind(JobRun run) {
+  void leftBehind(AttemptState run) {
     log.log(
         Level.WARNING,
         "The thread of %s ignores its interrupt and is left behind. The fence rejects its writes."
@@ -74,7 +72,7 @@ public final class JobReporter {
    * @param suffix appended to the message
    * @param error what the job threw
    */
-  void notRecorded(JobRun run, Exception cause, String suffix, @Nullable Throwable error) {
+  void notRecorded(AttemptState run, Exception cause, String suffix, @Nullable Throwable error) {
     log.log(
         Level.WARNING,
         "The result of %s could not be recorded, so the next leader decides: %s%s"
@@ -103,7 +101,10 @@ public final class JobReporter {
           log.log(Level.WARNING, which + " was cancelled, and its attempt has ended.", null);
         } else {
           JobDefinition job = plan.job();
-          boolean isDefault = !job.setsMaxAttempts() && job.maxAttempts() == 1 && !run.isManual();
+          boolean isDefault =
+              !job.options().setsMaxAttempts()
+                  && job.options().maxAttempts() == 1
+                  && !run.isManual();
           String remedy = isDefault ? " (if the job is safe to repeat, set its maxAttempts)" : "";
           log.log(
               Level.ERROR, which + " failed and is not retried: " + run.detail() + remedy, error);

@@ -1,15 +1,22 @@
-package dev.incumbent.jobs;
+package dev.incumbent.jobs.internal.runner;
+
+import static dev.incumbent.jobs.internal.JobLog.LOG;
 
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.internal.CoordinatorWiring;
+import dev.incumbent.jobs.CronSchedule;
+import dev.incumbent.jobs.JobInfo;
+import dev.incumbent.jobs.JobSummary;
+import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.JobSettings;
 import dev.incumbent.jobs.internal.schedule.JobCodec;
+import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
 import dev.incumbent.jobs.internal.schedule.ScheduleConflict;
+import dev.incumbent.jobs.internal.schedule.ScheduleWriteBack;
 import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import dev.incumbent.periodic.JobSchedule;
-import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,18 +26,10 @@ import java.time.ZoneId;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stores one replica's definition of a job in the job's row, and reports what it finds there.
- *
- * @hidden
- */
-@ApiStatus.Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not allow @hidden on a type.
+/** Stores one replica's definition of a job in the job's row, and reports what it finds there. */
 public final class JobDeployment {
-  private static final Logger LOG = System.getLogger(Jobs.class.getName());
   private static final int MAX_TRIES = 10;
 
   private final JobPlan plan;
@@ -148,7 +147,7 @@ public final class JobDeployment {
   private Reading store(JobTable table, Connection connection, boolean isDrained)
       throws SQLException {
     boolean isFirst = !isDrained && !settings.admitted().contains(name);
-    SQLException conflict = JobControl.keepsChanging();
+    SQLException conflict = JobTable.keepsChanging();
     for (int tries = 0; tries < MAX_TRIES; tries++) {
       Reading reading = table.read(connection, name);
       if (isFirst) {
@@ -182,7 +181,9 @@ public final class JobDeployment {
               .formatted(name, other.get(), settings.application()));
     }
     String stored = reading.row(name).map(JobRow::schedule).orElse("");
-    if (plan.job().takesStoredZone() && !stored.isEmpty() && JobCodec.zone(stored).isEmpty()) {
+    if (plan.job().options().takesStoredZone()
+        && !stored.isEmpty()
+        && JobCodec.zone(stored).isEmpty()) {
       throw new IllegalStateException(
           "Job '%s' names no zone, and this JDK does not know that of its stored schedule '%s'. Update the JDK, or set the job's zone."
               .formatted(name, stored));

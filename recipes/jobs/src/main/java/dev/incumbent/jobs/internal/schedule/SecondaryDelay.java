@@ -1,6 +1,7 @@
-package dev.incumbent.jobs;
+package dev.incumbent.jobs.internal.schedule;
 
-import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.JobDefinition;
+import dev.incumbent.jobs.RunRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
  * takes the runs that the others do not start in time because their slots are full, or because
  * their {@code pollInterval} is too long to see a request.
  */
-record SecondaryDelay(Duration delay) {
+public record SecondaryDelay(Duration delay) {
   /** Longer than another replica's poll interval and election, at their defaults. */
   private static final Duration MAX = Duration.ofSeconds(2);
 
@@ -22,8 +23,8 @@ record SecondaryDelay(Duration delay) {
   private static final int SAMPLED_INTERVALS = 60;
 
   /** At most half of the job's shortest interval, and half of its {@code skipAfter}. */
-  static SecondaryDelay of(JobDefinition job) {
-    Duration room = job.skipAfter().orElse(MAX.multipliedBy(2));
+  public static SecondaryDelay of(JobDefinition job) {
+    Duration room = job.options().skipAfter().orElse(MAX.multipliedBy(2));
     Optional<Instant> instant = job.schedule().flatMap(it -> it.next(Instant.EPOCH));
     for (int i = 0; i < SAMPLED_INTERVALS && instant.isPresent(); i++) {
       Instant previous = instant.get();
@@ -34,7 +35,7 @@ record SecondaryDelay(Duration delay) {
   }
 
   /** When {@code replica} may start what the others may start at {@code due}. */
-  Instant apply(String replica, Instant due, JobRow row, Instant now) {
+  public Instant apply(String replica, Instant due, JobRow row, Instant now) {
     Optional<RunRecord> latest = row.latest();
     // After the clock has gone back, a run is due "now" at every poll, and a delay would never end.
     boolean isRowAhead =

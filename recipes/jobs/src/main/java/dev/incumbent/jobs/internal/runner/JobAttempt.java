@@ -1,8 +1,11 @@
-package dev.incumbent.jobs;
+package dev.incumbent.jobs.internal.runner;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.fence.jdbc.internal.connections.LeaderConnections;
+import dev.incumbent.jobs.JobRun;
+import dev.incumbent.jobs.JobTask;
+import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.JobSettings;
 import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.threads.internal.ThreadStarts;
@@ -35,15 +38,15 @@ final class JobAttempt {
     STOPPED
   }
 
-  private final JobRun run;
+  private final AttemptState run;
   private final Thread thread;
   private final CompletableFuture<Ending> ending = new CompletableFuture<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable Throwable error;
 
-  JobAttempt(JobRun run, JobTask task, @Nullable ClassLoader classLoader) {
+  JobAttempt(AttemptState run, JobTask task, @Nullable ClassLoader classLoader) {
     this.run = run;
-    thread = Daemon.thread("incumbent-job-" + run.job(), () -> execute(task));
+    thread = Daemon.thread("incumbent-job-" + run.record().job(), () -> execute(task));
     thread.setContextClassLoader(classLoader);
   }
 
@@ -58,7 +61,7 @@ final class JobAttempt {
           CurrentLeadership.call(
               run.leadership(),
               () -> {
-                task.run(run);
+                task.run(new JobRun(run));
                 return run.hasSeenStop() ? Ending.RETURNED_EARLY : Ending.RETURNED;
               }));
     } catch (Throwable t) {
@@ -122,7 +125,7 @@ final class JobAttempt {
   }
 
   private Thread inBackground(Runnable work) {
-    Thread background = Daemon.thread("incumbent-job-cancel-" + run.job(), work);
+    Thread background = Daemon.thread("incumbent-job-cancel-" + run.record().job(), work);
     if (!ThreadStarts.tries(background::start)) {
       work.run();
     }

@@ -1,0 +1,160 @@
+package dev.incumbent.jobs.internal.runner;
+
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.Observation;
+import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.internal.WatchedLeadership;
+import dev.incumbent.election.internal.lineage.LeadershipFrame;
+import dev.incumbent.election.internal.lineage.LeadershipScope;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fencing.internal.SecondConnections;
+import dev.incumbent.jobs.RunRecord;
+import dev.incumbent.jobs.internal.schedule.Runs;
+import dev.incumbent.jobs.internal.table.JobTableAccess;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
+
+/**
+ * What the job's code, through its {@code JobRun}, and the runner know about one attempt.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+public final class AttemptState {
+  private final RunRecord record;
+  private final WatchedLeadership leadership;
+  private final boolean hasOwnKey;
+  private final JobTableAccess access;
+  private final BooleanSupplier shuttingDown;
+  private final long startNanos = System.nanoTime();
+  private volatile boolean cancelled;
+  private volatile boolean hasThrownStop;
+  private volatile boolean hasCommittedElsewhere;
+  private volatile Optional<RunRecord> completion = Optional.empty();
+  private volatile Optional<RunRecord> committed = Optional.empty();
+
+  AttemptState(
+      RunRecord record,
+      boolean hasOwnKey,
+      Leadership leadership,
+      JobTableAccess access,
+      BooleanSupplier shuttingDown) {
+    this.record = record;
+    this.hasOwnKey = hasOwnKey;
+    this.leadership = new WatchedLeadership(leadership);
+    this.access = access;
+    this.shuttingDown = shuttingDown;
+  }
+
+  public Leadership leadership() {
+    return leadership;
+  }
+
+  public String idempotencyKey() {
+    String key = record.job() + "@" + record.scheduledFor();
+    return hasOwnKey ? key + "#" + record.number() : key;
+  }
+
+  public void throwIfStopping() throws InterruptedException {
+    if (isStopping()) {
+      hasThrownStop = true;
+      throw new InterruptedException("Job '" + record.job() + "' was asked to stop.");
+    }
+  }
+
+  public boolean hasSeenStop() {
+    return hasThrownStop || leadership.hasSeenStop();
+  }
+
+  public Observation watchSecondConnections(BooleanSupplier isInOwnTransaction) {
+    return SecondConnections.watch(
+        leadership.grant(), isInOwnTransaction, () -> hasCommittedElsewhere = true);
+  }
+
+  boolean hasCommittedElsewhere() {
+    return hasCommittedElsewhere;
+  }
+
+  /** The stop signal, for reads that are not the job's. */
+  StopSignal peekSignal() {
+    return WatchedLeadership.unwatched(leadership).stopSignal();
+  }
+
+  public void complete(Connection connection) throws SQLException {
+    if (connection.getAutoCommit()) {
+      throw new IllegalStateException(
+          "Job '"
+              + record.job()
+              + "' cannot complete in autocommit mode. Start a transaction first.");
+    }
+    if (cancelled || !writeCompletion(connection)) {
+      throw new LeadershipLostException(
+          Failure.of(
+              FailureCode.LEADERSHIP_LOST,
+              "Attempt %s of %s was cancelled or has ended. Roll its transaction back."
+                  .formatted(record.attempts(), idempotencyKey())));
+    }
+  }
+
+  /** The fence checks this write on any thread, even if the job has opted out. */
+  private boolean writeCompletion(Connection connection) throws SQLException {
+    RunRecord succeeded = Runs.succeeded(record, now());
+    completion = Optional.of(succeeded);
+    LeadershipFrame caller = LeadershipFrame.innermost();
+    boolean isOwn =
+        LeadershipFrame.findBeyondLocks()
+            .filter(it -> it.grant().equals(leadership.grant()))
+            .isPresent();
+    Callable<Boolean> write =
+        () ->
+            LeadershipScope.keepingLock(
+                isOwn ? caller : null,
+                () -> access.table(connection).complete(connection, record, succeeded));
+    try {
+      return CurrentLeadership.call(leadership, () -> FencedDataSource.withFence(write));
+    } catch (SQLException | RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Only after a commit that directly followed {@link #complete}, and that was confirmed. */
+  public void noteCommitted() {
+    committed = completion;
+  }
+
+  /** The run's row, if it is known to be complete without reading it. */
+  Optional<RunRecord> findCommitted() {
+    return committed;
+  }
+
+  public RunRecord record() {
+    return record;
+  }
+
+  /** The database's time, continued by this process's monotonic clock. */
+  Instant now() {
+    return record.startedAt().plusMillis((System.nanoTime() - startNanos) / 1_000_000);
+  }
+
+  public boolean isStopping() {
+    return cancelled || shuttingDown.getAsBoolean() || peekSignal().isSet();
+  }
+
+  void cancel() {
+    cancelled = true;
+  }
+
+  @Override
+  public String toString() {
+    return "attempt " + record.attempts() + " of " + idempotencyKey();
+  }
+}

@@ -1,0 +1,7 @@
+package seeded.arrows.jobs;
+
+import seeded.arrows.jobs.internal.RunnerLogsAsFacade;
+
+public interface FacadeUsesRunner {
+  RunnerLogsAsFacade runner();
+}
