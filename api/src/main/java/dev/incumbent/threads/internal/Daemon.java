@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates daemon threads. They do not keep the process alive; the application does that by waiting
  * for its work. The build rejects {@code new Thread} elsewhere in the shipped code.
+ *
+ * <p>They are platform threads, and protocol work must stay on them. Virtual threads share their
+ * carriers with the application, and are not preempted: with its carrier busy, a virtual thread's
+ * timer of 1 s fired after 7 s, which would lose a lease.
  */
 public final class Daemon {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");

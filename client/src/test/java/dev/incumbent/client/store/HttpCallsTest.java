@@ -7,6 +7,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.incumbent.testing.Await;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -20,10 +22,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +42,7 @@ final class HttpCallsTest {
   private static final Duration BRIEF = Duration.ofMillis(500);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final HttpCalls calls = new HttpCalls(HttpClient.newBuilder(), "http-calls-test");
+  private HttpCalls calls = new HttpCalls(HttpClient.newBuilder(), "http-calls-test");
 
   /** Connections, by the client's port. */
   private final Set<Integer> seen = ConcurrentHashMap.newKeySet();
@@ -76,6 +80,42 @@ final class HttpCallsTest {
     assertThat(inFlight).isNotDone();
     released.release();
     assertThat(inFlight.get().body()).isEqualTo("ok");
+  }
+
+  @Test
+  void keepsItsClientIfNoThreadCanBeStartedForANewOne() throws Exception {
+    HttpClient.Builder real = HttpClient.newBuilder();
+    List<HttpClient> built = new CopyOnWriteArrayList<>();
+    AtomicBoolean isShort = new AtomicBoolean();
+    InvocationHandler limited =
+        (proxy, method, arguments) -> {
+          if (!method.getName().equals("build")) {
+            var _ = method.invoke(real, arguments);
+            return proxy;
+          }
+          if (isShort.get()) {
+            throw new OutOfMemoryError("unable to create native thread");
+          }
+          built.add(real.build());
+          return built.getLast();
+        };
+    Class<?>[] types = {HttpClient.Builder.class};
+    Object builder = Proxy.newProxyInstance(getClass().getClassLoader(), types, limited);
+    calls.close();
+    calls = new HttpCalls((HttpClient.Builder) builder, "http-calls-test");
+
+    isShort.set(true);
+    assertThatThrownBy(get("/stall", BRIEF)::get).hasCauseInstanceOf(HttpTimeoutException.class);
+    assertThat(get("/quick", PATIENT).get().body()).isEqualTo("ok");
+
+    isShort.set(false);
+    assertThatThrownBy(get("/stall", BRIEF)::get).hasCauseInstanceOf(HttpTimeoutException.class);
+    assertThat(get("/quick", PATIENT).get().body()).isEqualTo("ok");
+    assertThat(built).hasSize(2);
+    assertThat(built.getFirst().awaitTermination(PATIENT)).as("the replaced client ends").isTrue();
+
+    calls.close();
+    assertThat(built.getLast().awaitTermination(PATIENT)).as("the last client ends").isTrue();
   }
 
   @Test

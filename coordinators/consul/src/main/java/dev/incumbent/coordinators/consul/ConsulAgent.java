@@ -199,7 +199,7 @@ final class ConsulAgent {
     return message == null ? "the connection was lost" : message;
   }
 
-  /** Closes the connections that no request is using. */
+  /** Closes the connections once the requests in flight have ended. */
   void close() {
     http.close();
   }
