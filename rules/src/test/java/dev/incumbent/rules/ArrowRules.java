@@ -33,6 +33,19 @@ final class ArrowRules {
    */
   static final List<String> CLI_HOSTS = List.of("cli.server", "cli.dev", "cli.fence", "cli.http");
 
+  /**
+   * Files of the JDBC fence that belong to another, and call it back. Most are proxies, because
+   * each JDBC object leads back to the one that created it.
+   */
+  private static final Map<String, String> FENCE_PARTS =
+      Map.of(
+          "BoundDataSource", "FencedDataSource",
+          "StatementCalls", "FencedConnection",
+          "TaskStatement", "FencedConnection",
+          "PostgresObjects", "FencedConnection",
+          "TransactionTasks", "ConnectionTransaction",
+          "DialectSource", "SqlDialect");
+
   private static final Set<String> JAVA_BASE =
       ModuleFinder.ofSystem().find("java.base").orElseThrow().descriptor().packages();
 
@@ -230,13 +243,29 @@ final class ArrowRules {
     return filesHaveNoCycle(name, type -> layout.isBelow(type, name));
   }
 
+  /** No cycle among the source files of the JDBC fence, except within {@link #FENCE_PARTS}. */
+  static ArchRule jdbcFenceFilesHaveNoCycle(Layout layout) {
+    return filesHaveNoCycle(
+        "the JDBC fence", type -> layout.isBelow(type, "fence.jdbc"), FENCE_PARTS);
+  }
+
   private static ArchRule filesHaveNoCycle(String name, Predicate<JavaClass> covered) {
+    return filesHaveNoCycle(name, covered, Map.of());
+  }
+
+  /**
+   * @param parts the files that count as part of another, by their simple names
+   */
+  private static ArchRule filesHaveNoCycle(
+      String name, Predicate<JavaClass> covered, Map<String, String> parts) {
     SliceAssignment byFile =
         new SliceAssignment() {
           @Override
           public SliceIdentifier getIdentifierOf(JavaClass type) {
+            String file = type.getName().replaceFirst("\\$.*", "");
+            String simple = file.substring(file.lastIndexOf('.') + 1);
             return covered.test(type)
-                ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
+                ? SliceIdentifier.of(parts.isEmpty() ? file : parts.getOrDefault(simple, simple))
                 : SliceIdentifier.ignore();
           }
 

@@ -124,6 +124,20 @@ class ArrowRulesTest {
   }
 
   @Test
+  void theFilesOfTheJdbcFenceHaveNoCycle() {
+    ArrowRules.jdbcFenceFilesHaveNoCycle(Layout.PROJECT).check(Classes.PROJECT);
+  }
+
+  @Test
+  void detectsACycleThroughAPartOfTheJdbcFence() {
+    var result = ArrowRules.jdbcFenceFilesHaveNoCycle(SEEDED).evaluate(SEEDS);
+    assertThat(result.getFailureReport().getDetails())
+        .singleElement()
+        .asString()
+        .contains("FencedConnection", "SessionUsesStatement");
+  }
+
+  @Test
   void commandsUsePorts() {
     ArrowRules.commandsUsePorts(Layout.PROJECT).check(Classes.PROJECT);
   }

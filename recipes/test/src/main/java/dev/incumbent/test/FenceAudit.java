@@ -1,6 +1,5 @@
 package dev.incumbent.test;
 
-import dev.incumbent.fencing.internal.SqlCommands;
 import dev.incumbent.fencing.internal.StatementObservers;
 import dev.incumbent.fencing.internal.StatementObservers.CommitObserver;
 import dev.incumbent.fencing.internal.StatementObservers.StatementObserver;
@@ -8,7 +7,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
@@ -76,12 +74,9 @@ public final class FenceAudit implements AutoCloseable {
     }
   }
 
-  private Optional<CommitObserver> observe(String sql) {
-    if (!SqlCommands.isApplicationWrite(sql)) {
-      return Optional.empty();
-    }
+  private CommitObserver observe(String sql) {
     UnfencedWrite write = new UnfencedWrite(sql);
-    return Optional.of(isFenced -> count(write, isFenced));
+    return isFenced -> count(write, isFenced);
   }
 
   private synchronized void count(UnfencedWrite write, boolean isFenced) {

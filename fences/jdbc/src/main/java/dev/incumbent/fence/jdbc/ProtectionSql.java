@@ -1,11 +1,9 @@
 package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.fence.jdbc.TableProtection.Operation;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceQueue;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceTable;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -212,13 +210,13 @@ final class ProtectionSql {
       String table,
       List<String> scopes,
       boolean permitsLocks,
-      Set<Operation> operations,
+      List<String> operations,
       Optional<String> schema) {
     String declarations =
         DECLARATIONS.formatted(
             literal(fenceName(schema)),
             literals(scopes),
-            literals(operations.stream().sorted().map(Operation::name).toList()),
+            literals(operations),
             (permitsLocks ? LOCKS_FUNCTION : FUNCTION)
                 .replace("{queue}", FenceQueue.SHARED)
                 .indent(4));

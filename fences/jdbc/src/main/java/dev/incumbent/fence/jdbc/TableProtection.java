@@ -177,7 +177,8 @@ public final class TableProtection {
       throw new IllegalStateException(
           "No writer is permitted. Call election, job, shards, locks or scope first.");
     }
-    return ProtectionSql.protect(table, scopes, permitsLocks, operations, schema);
+    List<String> names = operations.stream().sorted().map(Operation::name).toList();
+    return ProtectionSql.protect(table, scopes, permitsLocks, names, schema);
   }
 
   /** Returns one idempotent statement that removes any protection of the table. */

@@ -196,8 +196,9 @@ final class FailoverWatchTest {
     DialectSource dialects = new DialectSource(config.schema());
     FailoverWatch watch = new FailoverWatch(config, dialects, scarce);
     try (BorrowedConnection borrowed =
-        BorrowedConnection.of(watch.watch(source.getConnection()), dialects, true)) {
-      WatchedConnection other = watch.watch(borrowed.connection());
+        BorrowedConnection.of(
+            new WatchedConnection(watch, source.getConnection()), dialects, true)) {
+      WatchedConnection other = new WatchedConnection(watch, borrowed.connection());
       other.enter();
       other.exit();
       vanishTo(second);

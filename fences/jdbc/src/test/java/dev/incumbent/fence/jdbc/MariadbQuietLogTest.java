@@ -2,7 +2,6 @@ package dev.incumbent.fence.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -61,7 +60,7 @@ final class MariadbQuietLogTest {
           try {
             Object result = method.invoke(target, args);
             if (method.getName().equals("setReadOnly") && args[0].equals(true)) {
-              MysqlFenceDialect.execute((Connection) target, "SET SESSION TRANSACTION " + access);
+              UnnamedStatements.execute((Connection) target, "SET SESSION TRANSACTION " + access);
             }
             return result instanceof Statement
                 ? recording(method.getReturnType(), result, access)

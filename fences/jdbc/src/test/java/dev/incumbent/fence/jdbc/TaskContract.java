@@ -16,7 +16,6 @@ import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.TokenSpace;
-import dev.incumbent.fencing.internal.SqlCommands;
 import dev.incumbent.fencing.internal.StatementObservers;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;
@@ -25,7 +24,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -600,12 +598,7 @@ abstract class TaskContract {
 
   private List<Boolean> audit() throws SQLException {
     List<Boolean> fenced = new ArrayList<>();
-    scene
-        .dataSource()
-        .unwrap(StatementObservers.class)
-        .open()
-        .add(sql ->
-            SqlCommands.isApplicationWrite(sql) ? Optional.of(fenced::add) : Optional.empty());
+    scene.dataSource().unwrap(StatementObservers.class).open().add(_ -> fenced::add);
     return fenced;
   }
 

@@ -4,9 +4,11 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.OutcomeUnknownException;
+import dev.incumbent.fence.jdbc.FenceRecord;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceTable;
 import dev.incumbent.fencing.FenceState;
+import dev.incumbent.fencing.TokenSpace;
 import java.sql.SQLException;
 import java.util.Optional;
 
@@ -45,14 +47,20 @@ public final class FenceRefusals {
             + " Java, call create() (and createScope(…) for a JdbcFence)");
   }
 
-  /** The usual advice for a row of another token space, a move, would ruin this row's purpose. */
-  public static Failure reserved() {
-    return new Failure(
-        FailureCode.REJECTED,
-        "the fence scope '*' is reserved: that row of incumbent_fence allows elections to create"
-            + " their own. Rename the election '*', or give its fence another scope",
-        FenceTable.ANY_SCOPE,
-        "another scope");
+  /**
+   * Rejects an election that would use the row of {@link FenceTable#ANY_SCOPE} as its own. The
+   * usual advice for a row of another token space, a move, would ruin this row's purpose.
+   */
+  public static void requireUnreserved(FenceRecord row, TokenSpace space) {
+    if (row.space().equals(FenceTable.ANY_SPACE) && !space.equals(FenceTable.ANY_SPACE)) {
+      throw new Failure(
+              FailureCode.REJECTED,
+              "the fence scope '*' is reserved: that row of incumbent_fence allows elections to create"
+                  + " their own. Rename the election '*', or give its fence another scope",
+              FenceTable.ANY_SCOPE,
+              "another scope")
+          .toException();
+    }
   }
 
   /** A leader writes through a data source whose fence it did not claim. */

@@ -1,7 +1,7 @@
 package dev.incumbent.fence.jdbc.internal.check;
 
 import dev.incumbent.election.Leadership;
-import dev.incumbent.fence.jdbc.FenceDatabase;
+import dev.incumbent.fence.jdbc.internal.claims.FenceDatabase;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceQueue;
 import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;

@@ -6,12 +6,12 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.OutcomeUnknownException;
-import dev.incumbent.fence.jdbc.FenceDatabase;
 import dev.incumbent.fence.jdbc.FenceRecord;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fence.jdbc.SqlWork;
 import dev.incumbent.fence.jdbc.internal.FenceRefusals;
+import dev.incumbent.fence.jdbc.internal.claims.FenceDatabase;
 import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
 import dev.incumbent.fence.jdbc.internal.connections.FailoverWatch;
 import dev.incumbent.fence.jdbc.internal.connections.JtaSuspension;
@@ -61,7 +61,7 @@ public final class FencedTransaction {
     requireTimeLeft("nothing was written");
     try {
       FailoverWatch failover = database.failover();
-      return run(failover.watch(failover.connect(config.writes())), work);
+      return run(new WatchedConnection(failover, failover.connect(config.writes())), work);
     } catch (SQLException e) {
       // The connection is back in its pool, so reading the fence row borrows another one.
       throw explained(e);

@@ -2,7 +2,6 @@ package dev.incumbent.fence.jdbc.internal.claims;
 
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
-import dev.incumbent.fence.jdbc.FenceDatabase;
 import dev.incumbent.fence.jdbc.FenceRecord;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fence.jdbc.internal.FenceRefusals;

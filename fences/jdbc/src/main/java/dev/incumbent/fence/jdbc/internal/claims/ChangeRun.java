@@ -4,9 +4,9 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.UnavailableException;
-import dev.incumbent.fence.jdbc.FenceDatabase;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fence.jdbc.internal.claims.FenceChange.RowDecision;
+import dev.incumbent.fence.jdbc.internal.connections.HelperThreads;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceTable;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -58,7 +58,7 @@ public final class ChangeRun {
     Duration budget = change.remaining();
     change.requireTime(budget);
     FutureTask<RowDecision> changing = new FutureTask<>(attempt);
-    if (!FenceDatabase.tryExecute(threads, changing)) {
+    if (!HelperThreads.tryExecute(threads, changing)) {
       throw failure(
               FailureCode.UNAVAILABLE,
               "could not be " + change.verb() + ", because no thread could be started")
@@ -86,7 +86,7 @@ public final class ChangeRun {
         return;
       } catch (TimeoutException _) {
         if (!evicting) {
-          evicting = FenceDatabase.tryExecute(threads, eviction);
+          evicting = HelperThreads.tryExecute(threads, eviction);
         }
         blockedMillis += eviction.isFailing() ? PATIENCE_MILLIS : 0;
         if (blockedMillis >= TURN_MILLIS && attempt.turn().forfeitIfWanted()) {
@@ -116,7 +116,7 @@ public final class ChangeRun {
   }
 
   private void inBackground(Runnable ending) {
-    if (!FenceDatabase.tryExecute(threads, ending)) {
+    if (!HelperThreads.tryExecute(threads, ending)) {
       attempt.abort();
     }
   }

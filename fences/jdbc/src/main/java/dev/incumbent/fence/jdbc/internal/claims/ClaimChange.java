@@ -51,7 +51,7 @@ public record ClaimChange(Claim claim, boolean makesRow) implements FenceChange 
   @Override
   public RowDecision decide(String scope, Optional<FenceRecord> row) {
     FenceRecord fence = row.orElseThrow(() -> FenceRefusals.missing(scope).toException());
-    FenceTable.requireUnreserved(fence, claim.space());
+    FenceRefusals.requireUnreserved(fence, claim.space());
     return fence.state().mustRaise(claim) ? RowDecision.CHANGE : RowDecision.DONE;
   }
 

@@ -1,8 +1,8 @@
 package dev.incumbent.fence.jdbc.internal.claims;
 
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
-import dev.incumbent.fence.jdbc.FenceDatabase;
 import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
+import dev.incumbent.fence.jdbc.internal.connections.HelperThreads;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceTable;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
@@ -108,7 +108,7 @@ public record ClaimConfirmation(FenceDatabase database, String scope, Claim clai
             return null;
           };
       // If the cancellation fails or has no thread, the network timeout still ends the call.
-      var _ = FenceDatabase.tryExecute(database.threads(), new FutureTask<>(timeout));
+      var _ = HelperThreads.tryExecute(database.threads(), new FutureTask<>(timeout));
       statement.execute();
       dialect.requireDurable(statement);
       try (ResultSet row = statement.getResultSet()) {

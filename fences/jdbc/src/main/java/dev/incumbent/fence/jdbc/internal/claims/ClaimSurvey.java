@@ -1,10 +1,10 @@
 package dev.incumbent.fence.jdbc.internal.claims;
 
-import dev.incumbent.fence.jdbc.FenceDatabase;
 import dev.incumbent.fence.jdbc.JdbcFence;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fence.jdbc.internal.FenceRefusals;
 import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
+import dev.incumbent.fence.jdbc.internal.connections.HelperThreads;
 import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.EvictionReach;
@@ -163,7 +163,7 @@ public final class ClaimSurvey {
 
   private void startRefresh() {
     if (refreshing.compareAndSet(false, true)
-        && !FenceDatabase.tryExecute(threads, this::refreshReach)) {
+        && !HelperThreads.tryExecute(threads, this::refreshReach)) {
       refreshing.set(false);
     }
   }

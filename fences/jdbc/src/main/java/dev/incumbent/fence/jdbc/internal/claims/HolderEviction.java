@@ -1,6 +1,5 @@
 package dev.incumbent.fence.jdbc.internal.claims;
 
-import dev.incumbent.fence.jdbc.FenceDatabase;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
@@ -85,7 +84,7 @@ public final class HolderEviction implements Runnable {
     long oldestNanos =
         System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(FenceDialect.SEARCH_MILLIS);
     return database.searches.entrySet().stream()
-        .anyMatch(it -> it.getKey().stopped.getCount() == 0 && it.getValue() - oldestNanos > 0);
+        .anyMatch(it -> it.getKey().getCount() == 0 && it.getValue() - oldestNanos > 0);
   }
 
   private void evict() throws InterruptedException {
@@ -141,7 +140,7 @@ public final class HolderEviction implements Runnable {
     int waiting = attempt.raisingSession().orElse(0);
     try {
       if (dialect instanceof MysqlFenceDialect) {
-        database.searches.put(this, System.nanoTime());
+        database.searches.put(stopped, System.nanoTime());
       }
       var holders = dialect.endHolders(connection, waiting, config.scope(), change.token());
       isFailing = holders.stream().anyMatch(it -> !it.ended() || reported.contains(it.name()));
@@ -157,7 +156,7 @@ public final class HolderEviction implements Runnable {
       throw new SQLException(
           "this user may not end the database session that holds it; it requires: " + right, e);
     } finally {
-      database.searches.remove(this);
+      database.searches.remove(stopped);
     }
   }
 

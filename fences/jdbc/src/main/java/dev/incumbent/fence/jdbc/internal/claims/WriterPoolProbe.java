@@ -1,8 +1,8 @@
 package dev.incumbent.fence.jdbc.internal.claims;
 
-import dev.incumbent.fence.jdbc.FenceDatabase;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
+import dev.incumbent.fence.jdbc.internal.connections.HelperThreads;
 import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.PgpoolProbe;
@@ -67,7 +67,7 @@ final class WriterPoolProbe {
 
   private synchronized CountDownLatch start() {
     CountDownLatch next = new CountDownLatch(1);
-    if (probed.getCount() == 0 && FenceDatabase.tryExecute(threads, () -> borrowAndProbe(next))) {
+    if (probed.getCount() == 0 && HelperThreads.tryExecute(threads, () -> borrowAndProbe(next))) {
       probed = next;
     }
     return probed;

@@ -9,8 +9,9 @@
  * sessions a claim may terminate. {@code ClaimReceipts} recognizes a claim that came with its
  * grant, and {@code ClaimConfirmation} reads whether a claim is still the latest.
  *
- * <p>{@code ClaimTurn} decides how long a claim waits for a connection. A grant claims the fence
- * through the coordinator's {@code JointClaims}.
+ * <p>{@code FenceDatabase} holds what exists once per fence. {@code ClaimTurn} decides how long a
+ * claim waits for a connection. A grant claims the fence through the coordinator's {@code
+ * JointClaims}.
  */
 @ApiStatus.Internal
 @NullMarked

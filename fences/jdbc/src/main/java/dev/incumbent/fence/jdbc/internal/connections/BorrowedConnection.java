@@ -3,7 +3,6 @@ package dev.incumbent.fence.jdbc.internal.connections;
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.error.Failure;
-import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlWork;
 import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
@@ -28,7 +27,7 @@ public final class BorrowedConnection implements AutoCloseable {
 
   private final Connection connection;
 
-  /** A leader's connection of a {@link FencedDataSource}, which ends broken sessions itself. */
+  /** A leader's connection of a {@code FencedDataSource}, which ends broken sessions itself. */
   private final boolean isFenced;
 
   /** False while the connection's transaction may be the caller's. */
@@ -60,8 +59,10 @@ public final class BorrowedConnection implements AutoCloseable {
   /**
    * Borrows a connection for a transaction of the calling thread's leadership. Call it only on a
    * thread that has no transaction: it cannot look for one, because a statement would be fenced.
+   *
+   * @param source a {@code FencedDataSource}
    */
-  public static BorrowedConnection forTransaction(FencedDataSource source, int timeoutMillis)
+  public static BorrowedConnection forTransaction(DataSource source, int timeoutMillis)
       throws SQLException {
     return open(take(source), null, false, timeoutMillis);
   }

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionLoan {
   /** Null without Agroal's integration: the first call creates the transaction manager. */
   static final @Nullable Method NARAYANA =
-      JtaEnlistment.find("io.agroal.narayana.NarayanaTransactionIntegration", "getTransactionAware")
+      OptionalMethods.find(
+                  "io.agroal.narayana.NarayanaTransactionIntegration", "getTransactionAware")
               == null
           ? null
-          : JtaEnlistment.find("com.arjuna.ats.jta.TransactionManager", "transactionManager");
+          : OptionalMethods.find("com.arjuna.ats.jta.TransactionManager", "transactionManager");
 
   /** JTA's statuses committed, rolled back, unknown and no transaction. */
   private static final Set<Integer> FINISHED = Set.of(3, 4, 5, 6);
@@ -44,7 +45,10 @@ public final class ConnectionLoan {
   public ConnectionLoan(Connection pooled) {
     this.pooled = pooled;
     enlistment = new JtaEnlistment(pooled);
-    transaction = NARAYANA == null ? null : call(call(null, NARAYANA), "getTransaction");
+    transaction =
+        NARAYANA == null
+            ? null
+            : OptionalMethods.call(OptionalMethods.call(null, NARAYANA), "getTransaction");
   }
 
   /**
@@ -58,7 +62,7 @@ public final class ConnectionLoan {
 
   /** Empty unless it is a JTA transaction. */
   public static Optional<Boolean> findIsFinished(@Nullable Object transaction) {
-    return call(transaction, "getStatus") instanceof Integer status
+    return OptionalMethods.call(transaction, "getStatus") instanceof Integer status
         ? Optional.of(FINISHED.contains(status))
         : Optional.empty();
   }
@@ -69,13 +73,13 @@ public final class ConnectionLoan {
    */
   private synchronized boolean isHandleClosed() {
     if (check == null || !check.isAlive()) {
-      check = LeaderConnections.start(this::askHandle);
+      check = HelperThreads.start(this::askHandle);
     }
     if (check.getState() == Thread.State.NEW) {
       askHandle();
     }
     int polls = 0;
-    while (!LeaderConnections.await(check, POLL_MILLIS)
+    while (!HelperThreads.await(check, POLL_MILLIS)
         && check.getState() == Thread.State.RUNNABLE
         && ++polls < MAX_POLLS) {
       // It is waiting for a processor, not for a driver's lock.
@@ -89,22 +93,6 @@ public final class ConnectionLoan {
       isClosed = pooled.isClosed();
     } catch (SQLException | RuntimeException _) {
       isClosed = true;
-    }
-  }
-
-  static @Nullable Object call(@Nullable Object owner, String method) {
-    try {
-      return owner == null ? null : call(owner, owner.getClass().getMethod(method));
-    } catch (NoSuchMethodException _) {
-      return null;
-    }
-  }
-
-  static @Nullable Object call(@Nullable Object owner, Method method) {
-    try {
-      return method.invoke(owner);
-    } catch (ReflectiveOperationException | LinkageError _) {
-      return null;
     }
   }
 }

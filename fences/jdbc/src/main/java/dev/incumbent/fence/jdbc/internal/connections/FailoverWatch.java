@@ -1,6 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.connections;
 
-import static dev.incumbent.fence.jdbc.FenceDatabase.tryExecute;
+import static dev.incumbent.fence.jdbc.internal.connections.HelperThreads.tryExecute;
 
 import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import dev.incumbent.election.CurrentLeadership;
@@ -83,7 +83,7 @@ public final class FailoverWatch {
   /** A read-only error on a connection to a server. */
   private record Refusal(String server, long takenNanos, long nanos) {}
 
-  private final ServerIdentities servers;
+  final ServerIdentities servers;
   private final PrimaryProbe primary;
   private final Executor threads;
   private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
@@ -99,14 +99,6 @@ public final class FailoverWatch {
     this.primary = new PrimaryProbe(config, servers);
     ApplicationPool.limitLogins(config.writes());
     ApplicationPool.limitLogins(config.claims());
-  }
-
-  public WatchedConnection watch(Connection connection) {
-    return watch(connection, new ConnectionLoan(connection));
-  }
-
-  public WatchedConnection watch(Connection connection, ConnectionLoan loan) {
-    return new WatchedConnection(connection, loan, this, servers);
   }
 
   /** Borrows a connection. The wait is watched too, because the pool may be full of dead ones. */
@@ -193,7 +185,7 @@ public final class FailoverWatch {
         if (now - nextProbeNanos >= 0
             && probes.get() < MAX_PROBES
             && (refusal.get() != null || waiters.stream().anyMatch(it -> it.isOverdue(now)))) {
-          int seconds = PrimaryProbe.SECONDS + probes.getAndIncrement();
+          int seconds = ServerIdentities.PROBE_SECONDS + probes.getAndIncrement();
           nextProbeNanos = now + TimeUnit.SECONDS.toNanos(seconds);
           if (!tryExecute(threads, this::probe)) {
             probes.decrementAndGet();

@@ -17,18 +17,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JtaEnlistment {
   private static final @Nullable Method DBCP_CONTEXT =
-      find("org.apache.commons.dbcp2.managed.ManagedConnection", "getTransactionContext");
+      OptionalMethods.find(
+          "org.apache.commons.dbcp2.managed.ManagedConnection", "getTransactionContext");
 
   private static final MethodByClass CONTEXTS = new MethodByClass("getTransactionContext");
   private static final MethodByClass COMPLETIONS = new MethodByClass("isTransactionComplete");
 
   static final @Nullable Method ATOMIKOS_MANAGER =
-      find("com.atomikos.icatch.config.Configuration", "getCompositeTransactionManager");
+      OptionalMethods.find(
+          "com.atomikos.icatch.config.Configuration", "getCompositeTransactionManager");
   private static final @Nullable Method ATOMIKOS_TRANSACTION =
-      find("com.atomikos.icatch.CompositeTransactionManager", "getCompositeTransaction");
+      OptionalMethods.find(
+          "com.atomikos.icatch.CompositeTransactionManager", "getCompositeTransaction");
 
   private static final @Nullable Method ATOMIKOS_ROLLBACK =
-      find("com.atomikos.icatch.CompositeTransaction", "setRollbackOnly");
+      OptionalMethods.find("com.atomikos.icatch.CompositeTransaction", "setRollbackOnly");
 
   private static final String UNCHECKED =
       "a connection that serves several JTA transactions could write without the fence's check";
@@ -75,7 +78,7 @@ public final class JtaEnlistment {
     return last != null
         && COMPLETIONS
             .get(last.getClass())
-            .filter(it -> Boolean.TRUE.equals(ConnectionLoan.call(last, it)))
+            .filter(it -> Boolean.TRUE.equals(OptionalMethods.call(last, it)))
             .isPresent();
   }
 
@@ -110,14 +113,6 @@ public final class JtaEnlistment {
       return context.invoke(managed);
     } catch (ReflectiveOperationException e) {
       throw new SQLException("The fence cannot identify the connection's JTA transaction.", e);
-    }
-  }
-
-  static @Nullable Method find(String type, String method) {
-    try {
-      return Class.forName(type, false, JtaEnlistment.class.getClassLoader()).getMethod(method);
-    } catch (ReflectiveOperationException | LinkageError _) {
-      return null;
     }
   }
 

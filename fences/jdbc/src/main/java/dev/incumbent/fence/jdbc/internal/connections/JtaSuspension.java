@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JtaSuspension implements AutoCloseable {
   private static final @Nullable Method DBCP_MANAGER =
-      JtaEnlistment.find(
+      OptionalMethods.find(
           "org.apache.commons.dbcp2.managed.BasicManagedDataSource", "getTransactionManager");
 
   private @Nullable Object manager;
@@ -31,7 +31,7 @@ public final class JtaSuspension implements AutoCloseable {
     for (Object each : managers(pool)) {
       if (transaction == null) {
         manager = each;
-        transaction = ConnectionLoan.call(each, "suspend");
+        transaction = OptionalMethods.call(each, "suspend");
       }
     }
   }
@@ -41,7 +41,7 @@ public final class JtaSuspension implements AutoCloseable {
     return managers(pool).stream()
         .flatMap(each ->
             Stream.of("getTransaction", "getCompositeTransaction")
-                .flatMap(it -> Stream.ofNullable(ConnectionLoan.call(each, it))))
+                .flatMap(it -> Stream.ofNullable(OptionalMethods.call(each, it))))
         .findFirst()
         .orElse(null);
   }
@@ -63,7 +63,7 @@ public final class JtaSuspension implements AutoCloseable {
   private static void addManager(
       List<Object> found, @Nullable Object owner, @Nullable Method getManager) {
     if (getManager != null) {
-      Optional.ofNullable(ConnectionLoan.call(owner, getManager)).ifPresent(found::add);
+      Optional.ofNullable(OptionalMethods.call(owner, getManager)).ifPresent(found::add);
     }
   }
 

@@ -11,7 +11,7 @@ public abstract class JtaSynchronization implements InvocationHandler {
   private static final int STATUS_COMMITTED = 3;
 
   private static final @Nullable Method NARAYANA_SETTINGS =
-      JtaEnlistment.find("com.arjuna.ats.jta.common.jtaPropertyManager", "getJTAEnvironmentBean");
+      OptionalMethods.find("com.arjuna.ats.jta.common.jtaPropertyManager", "getJTAEnvironmentBean");
 
   /** An exception rolls the transaction back. */
   protected void beforeCompletion() {}
@@ -31,8 +31,8 @@ public abstract class JtaSynchronization implements InvocationHandler {
   public final boolean tryInterpose(Object transaction) {
     Object registry =
         NARAYANA_SETTINGS != null && transaction.getClass().getName().startsWith("com.arjuna.")
-            ? ConnectionLoan.call(
-                ConnectionLoan.call(null, NARAYANA_SETTINGS),
+            ? OptionalMethods.call(
+                OptionalMethods.call(null, NARAYANA_SETTINGS),
                 "getTransactionSynchronizationRegistry")
             : null;
     return (registry != null && tryCall(registry, "registerInterposedSynchronization"))

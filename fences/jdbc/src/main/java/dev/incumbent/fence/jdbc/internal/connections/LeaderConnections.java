@@ -5,10 +5,9 @@ import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fence.jdbc.internal.LoggerNames;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
-import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * for each connection, because the server may have vanished.
  */
 public final class LeaderConnections {
-  private static final Logger LOG = System.getLogger(LeaderConnections.class.getName());
+  private static final Logger LOG = System.getLogger(LoggerNames.LEADER_CONNECTIONS);
 
   private static final long CANCEL_MILLIS = 1_000;
 
@@ -116,8 +115,8 @@ public final class LeaderConnections {
    */
   public void abort() {
     aborted = true;
-    List<Thread> aborts = snapshot().stream().map(it -> start(it::abort)).toList();
-    aborts.forEach(it -> await(it, 2 * CANCEL_MILLIS));
+    List<Thread> aborts = snapshot().stream().map(it -> HelperThreads.start(it::abort)).toList();
+    aborts.forEach(it -> HelperThreads.await(it, 2 * CANCEL_MILLIS));
     if (aborts.stream().anyMatch(it -> it.getState() == Thread.State.NEW)) {
       snapshot().forEach(TrackedConnection::abort);
     }
@@ -134,30 +133,6 @@ public final class LeaderConnections {
         "This work was given up after a timeout, a shutdown or the end of its leadership, so its"
             + " connections are closed.",
         "08003");
-  }
-
-  static Thread start(Runnable task) {
-    Thread thread = Daemon.thread("incumbent-cancel", task);
-    try {
-      thread.start();
-    } catch (OutOfMemoryError e) {
-      LOG.log(Level.DEBUG, "No thread could be started to cancel a statement", e);
-    }
-    return thread;
-  }
-
-  /** Returns whether the thread has ended. Waits despite an abandoned worker's interrupt flag. */
-  static boolean await(Thread thread, long millis) {
-    boolean interrupted = Thread.interrupted();
-    try {
-      thread.join(millis);
-    } catch (InterruptedException _) {
-      interrupted = true;
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
-    return !thread.isAlive();
   }
 
   private final class TrackedConnection implements InvocationHandler {
@@ -225,13 +200,13 @@ public final class LeaderConnections {
 
     synchronized void startCancellation() {
       if (!released && (cancellation == null || !cancellation.isAlive())) {
-        cancellation = start(this::cancel);
+        cancellation = HelperThreads.start(this::cancel);
       }
     }
 
     boolean awaitCancellation() {
       Thread running = cancellation;
-      return running == null || await(running, CANCEL_MILLIS);
+      return running == null || HelperThreads.await(running, CANCEL_MILLIS);
     }
 
     private void cancel() {

@@ -3,6 +3,8 @@ package dev.incumbent.fence.jdbc.internal.connections;
 import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
+import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.fence.jdbc.internal.LoggerNames;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ServerIdentity;
 import dev.incumbent.fence.jdbc.internal.dialects.MysqlCommits;
 import java.lang.System.Logger;
@@ -27,9 +29,9 @@ import javax.sql.DataSource;
  * refused.
  */
 final class PrimaryProbe {
-  static final int SECONDS = 5;
+  private static final int SECONDS = ServerIdentities.PROBE_SECONDS;
 
-  private static final Logger LOG = System.getLogger(FailoverWatch.class.getName());
+  private static final Logger LOG = System.getLogger(LoggerNames.FAILOVER);
   private static final long JUST_NANOS = TimeUnit.SECONDS.toNanos(20);
   private static final int MAX_DISCARDS = 32;
 
@@ -168,6 +170,7 @@ final class PrimaryProbe {
         MysqlCommits.cancelBetweenCommits(
             other,
             session,
+            SqlDialect.of(other) == SqlDialect.MARIADB,
             () -> DriverConnections.findSessionId(connection).equals(Optional.of(session)));
       }
       return isSame;

@@ -1,7 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.connections;
 
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
-import dev.incumbent.fence.jdbc.FenceDatabase;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -64,7 +63,7 @@ public final class ReservedConnection {
       throws SQLException {
     ReservedConnection reserved = new ReservedConnection(pool, threads);
     reserved.offer(pool.getConnection());
-    if (!FenceDatabase.tryExecute(threads, () -> reserved.renewUntilClosed(renewal))) {
+    if (!HelperThreads.tryExecute(threads, () -> reserved.renewUntilClosed(renewal))) {
       reserved.close();
       throw new SQLException("no thread could be started to renew a reserved connection");
     }
@@ -123,7 +122,7 @@ public final class ReservedConnection {
   /** Returns false if a waiter needs another fetch, and no thread could be started. */
   private synchronized boolean ensureFetch() {
     if (fetches < waiters.size()) {
-      if (!FenceDatabase.tryExecute(threads, this::fetchForWaiters)) {
+      if (!HelperThreads.tryExecute(threads, this::fetchForWaiters)) {
         return false;
       }
       fetches++;
@@ -222,7 +221,7 @@ public final class ReservedConnection {
       return;
     }
     DriverConnections.discard(connection);
-    boolean _ = FenceDatabase.tryExecute(threads, () -> fetch(List.of()));
+    boolean _ = HelperThreads.tryExecute(threads, () -> fetch(List.of()));
   }
 
   private void renewUntilClosed(Duration renewal) {

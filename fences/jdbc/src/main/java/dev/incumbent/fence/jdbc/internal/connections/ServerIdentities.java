@@ -24,6 +24,9 @@ import java.util.concurrent.TimeUnit;
  * <p>Threads: thread-safe.
  */
 final class ServerIdentities {
+  /** How long a probe waits for the server. */
+  static final int PROBE_SECONDS = 5;
+
   private static final int MAX_PRIMARIES = 16;
 
   /** How long an identity is cached if a proxy or the driver can move the connection. */
@@ -81,7 +84,7 @@ final class ServerIdentities {
   /** Queries the identity with a timeout. Returns an empty string unless the server is writable. */
   String probe(Connection connection) throws SQLException {
     int before = connection.getNetworkTimeout();
-    connection.setNetworkTimeout(Runnable::run, PrimaryProbe.SECONDS * 1_000);
+    connection.setNetworkTimeout(Runnable::run, PROBE_SECONDS * 1_000);
     try {
       String primary = ask(connection, DriverConnections.physical(connection)).primary();
       return ApplicationPool.isReadOnlyByDefault(connection) ? "" : primary;

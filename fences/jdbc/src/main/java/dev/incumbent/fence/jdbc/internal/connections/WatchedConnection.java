@@ -5,9 +5,10 @@ import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.fence.jdbc.FencedWriter;
+import dev.incumbent.fence.jdbc.internal.LoggerNames;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ServerIdentity;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
-import dev.incumbent.fencing.internal.SqlCommands;
 import dev.incumbent.spi.internal.Causes;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: thread-safe. The monitor keeps the connection out of its pool during an abort.
  */
 public final class WatchedConnection extends FailoverWatch.Waiter {
-  private static final Logger LOG = System.getLogger(FailoverWatch.class.getName());
+  private static final Logger LOG = System.getLogger(LoggerNames.FAILOVER);
 
   /** A call on a connection that is back in its pool fails sooner than this. */
   private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -64,12 +65,15 @@ public final class WatchedConnection extends FailoverWatch.Waiter {
 
   private volatile boolean isDirect;
 
-  WatchedConnection(
-      Connection connection, ConnectionLoan loan, FailoverWatch watch, ServerIdentities servers) {
+  public WatchedConnection(FailoverWatch watch, Connection connection) {
+    this(watch, connection, new ConnectionLoan(connection));
+  }
+
+  public WatchedConnection(FailoverWatch watch, Connection connection, ConnectionLoan loan) {
     this.loan = loan;
     this.connection = connection;
     this.watch = watch;
-    this.servers = servers;
+    this.servers = watch.servers;
   }
 
   public Connection connection() {

@@ -1,7 +1,7 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.election.internal.lineage.FenceOptOut;
-import dev.incumbent.fencing.internal.SqlCommands;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fencing.internal.StatementObservers;
 import dev.incumbent.fencing.internal.StatementObservers.CommitObserver;
 import java.util.ArrayList;
@@ -63,8 +63,8 @@ public final class AuditedStatements {
   }
 
   private void observe(String sql) {
-    if (!sql.isEmpty() && !FenceOptOut.coversThread()) {
-      observers.open().forEach(observer -> observer.observe(sql).ifPresent(pending::add));
+    if (!sql.isEmpty() && !FenceOptOut.coversThread() && SqlCommands.isApplicationWrite(sql)) {
+      observers.open().forEach(observer -> pending.add(observer.observe(sql)));
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
-import dev.incumbent.fencing.internal.SqlCommands;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;

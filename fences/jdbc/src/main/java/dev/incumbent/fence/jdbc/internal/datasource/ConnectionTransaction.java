@@ -6,17 +6,16 @@ import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.election.internal.lineage.ParallelStreams;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
-import dev.incumbent.fence.jdbc.ElectionRows;
-import dev.incumbent.fence.jdbc.ElectionRows.ElectionRow;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.internal.FenceRefusals;
 import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;
 import dev.incumbent.fence.jdbc.internal.connections.JtaEnlistment;
 import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
+import dev.incumbent.fence.jdbc.internal.datasource.ElectionRows.ElectionRow;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
 import dev.incumbent.fencing.internal.FencedCommits;
-import dev.incumbent.fencing.internal.SqlCommands;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
@@ -62,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: not thread-safe.
  */
 @SuppressWarnings("ReferenceEquality")
-final class ConnectionTransaction {
+final class ConnectionTransaction implements ThreadTransactions.Tracked {
   /** What starts and ends the transaction. */
   enum Demarcation {
     /** Calls of the JDBC API. */
@@ -73,14 +72,10 @@ final class ConnectionTransaction {
     ONE_STATEMENT
   }
 
-  /** A statement's execution. */
-  interface DriverCall {
-    @Nullable Object run() throws Throwable;
-  }
-
   private final WatchedConnection watched;
   private final Connection target;
   private final ElectionRows rows;
+  private final JtaWrites jtaWrites;
   private final AuditedStatements audit;
   private final DriverSession session;
   private final JtaEnlistment enlistment;
@@ -121,16 +116,17 @@ final class ConnectionTransaction {
 
   ConnectionTransaction(
       WatchedConnection watched,
-      ElectionRows rows,
+      DataSourceState state,
       AuditedStatements audit,
       JtaEnlistment enlistment) {
     this.watched = watched;
     this.target = watched.connection();
-    this.rows = rows;
+    this.rows = state.rows();
+    this.jtaWrites = state.jtaWrites();
     this.audit = audit;
     this.session = new DriverSession(target, rows);
     this.lock = new TransactionLock(watched, rows, audit);
-    this.tasks = new TransactionTasks(this, target, rows, audit, session);
+    this.tasks = new TransactionTasks(this, target, state, audit, session);
     this.enlistment = enlistment;
   }
 
@@ -361,7 +357,7 @@ final class ConnectionTransaction {
         FencedCommits.noteWrite(checkedLeaderships());
       } else {
         hasChangedRows = true;
-        isManaged = !isAlone && rows.jtaWrites().note(checkedLeaderships());
+        isManaged = !isAlone && jtaWrites.note(checkedLeaderships());
       }
     }
   }
@@ -663,16 +659,19 @@ final class ConnectionTransaction {
     return !session.isGone();
   }
 
-  boolean isClosed() {
+  @Override
+  public boolean isClosed() {
     return closed;
   }
 
-  ThreadTransactions.End end() {
+  @Override
+  public ThreadTransactions.End end() {
     return end;
   }
 
   /** With autocommit off, it counts as open before its first statement, as frameworks see it. */
-  boolean isOpen() {
+  @Override
+  public boolean isOpen() {
     try {
       return !closed && (isBegunByCommand() || !target.getAutoCommit());
     } catch (SQLException _) {

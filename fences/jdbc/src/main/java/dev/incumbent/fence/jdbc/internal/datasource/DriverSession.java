@@ -5,7 +5,7 @@ import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
-import dev.incumbent.fence.jdbc.ElectionRows;
+import dev.incumbent.fence.jdbc.internal.LoggerNames;
 import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: not thread-safe.
  */
 final class DriverSession {
-  private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
+  private static final Logger LOG = System.getLogger(LoggerNames.CONNECTION);
 
   private final Connection target;
   private final ElectionRows rows;

@@ -6,19 +6,19 @@ import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.RejectedException;
-import dev.incumbent.fence.jdbc.ElectionRows;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.internal.FenceRefusals;
 import dev.incumbent.fence.jdbc.internal.GeneratedResultSet;
+import dev.incumbent.fence.jdbc.internal.LoggerNames;
 import dev.incumbent.fence.jdbc.internal.PoolHandle;
 import dev.incumbent.fence.jdbc.internal.ResultSetDelegate;
 import dev.incumbent.fence.jdbc.internal.connections.JtaEnlistment;
 import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.fence.jdbc.internal.drivers.MysqlLocators;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
-import dev.incumbent.fencing.internal.SqlCommands;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;
@@ -48,7 +48,7 @@ import org.postgresql.jdbc.PgArray;
  */
 @SuppressWarnings("ReferenceEquality")
 public final class FencedConnection {
-  private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
+  private static final Logger LOG = System.getLogger(LoggerNames.CONNECTION);
 
   final WatchedConnection watched;
   final Connection target;
@@ -66,16 +66,16 @@ public final class FencedConnection {
 
   private FencedConnection(
       WatchedConnection watched,
-      ElectionRows rows,
+      DataSourceState state,
       AuditedStatements audit,
       JtaEnlistment enlistment,
       @Nullable Leadership bound) {
     this.watched = watched;
     this.target = watched.connection();
-    this.rows = rows;
-    this.transaction = new ConnectionTransaction(watched, rows, audit, enlistment);
+    this.rows = state.rows();
+    this.transaction = new ConnectionTransaction(watched, state, audit, enlistment);
     this.stream = new StreamedQuery(target, transaction.session(), warnings);
-    rows.transactions().add(transaction);
+    state.transactions().add(transaction);
     this.bound = bound == null ? null : FencedWriter.of(bound);
     this.owner = lastWriter(null);
     InvocationHandler calls = watching((_, method, args) -> callConnection(method, args));
@@ -92,11 +92,11 @@ public final class FencedConnection {
 
   public static Connection around(
       WatchedConnection target,
-      ElectionRows rows,
+      DataSourceState state,
       AuditedStatements audit,
       JtaEnlistment enlistment,
       @Nullable Leadership bound) {
-    return new FencedConnection(target, rows, audit, enlistment, bound).fenced;
+    return new FencedConnection(target, state, audit, enlistment, bound).fenced;
   }
 
   /** Whether the calling thread runs under a leadership, or has opted out of fencing. */

@@ -1,7 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.election.internal.lineage.Lineage;
-import dev.incumbent.fence.jdbc.ElectionRows;
 import dev.incumbent.fence.jdbc.internal.connections.ConnectionLoan;
 import dev.incumbent.fence.jdbc.internal.connections.JtaSuspension;
 import dev.incumbent.fence.jdbc.internal.connections.JtaSynchronization;
@@ -27,7 +26,7 @@ public final class JtaTaskChecks {
   private final ElectionRows rows;
   private final Map<Object, Completion> open = new ConcurrentHashMap<>();
 
-  public JtaTaskChecks(DataSource pool, ElectionRows rows) {
+  JtaTaskChecks(DataSource pool, ElectionRows rows) {
     this.pool = pool;
     this.rows = rows;
   }

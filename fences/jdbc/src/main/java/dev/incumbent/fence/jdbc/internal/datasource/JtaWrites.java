@@ -20,7 +20,7 @@ public final class JtaWrites {
   private final DataSource pool;
   private final Map<Object, Set<Leadership>> open = new ConcurrentHashMap<>();
 
-  public JtaWrites(DataSource pool) {
+  JtaWrites(DataSource pool) {
     this.pool = pool;
   }
 

@@ -1,12 +1,11 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
-import dev.incumbent.fence.jdbc.ElectionRows;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
 import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
-import dev.incumbent.fencing.internal.SqlCommands;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.Connection;

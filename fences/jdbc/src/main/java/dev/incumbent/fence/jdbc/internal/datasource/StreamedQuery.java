@@ -2,11 +2,10 @@ package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
-import dev.incumbent.fence.jdbc.internal.datasource.ConnectionTransaction.DriverCall;
-import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
+import dev.incumbent.fence.jdbc.internal.LoggerNames;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
-import dev.incumbent.fencing.internal.SqlCommands;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ReferenceEquality")
 final class StreamedQuery {
-  private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
+  private static final Logger LOG = System.getLogger(LoggerNames.CONNECTION);
 
   /**
    * With {@code completion_type = CHAIN}, a plain commit starts another read-only transaction.
@@ -107,7 +106,7 @@ final class StreamedQuery {
    * @param call checks the fence, and executes the statement
    */
   @Nullable Object tryExecute(Statement statement, DriverCall call) throws Throwable {
-    MysqlFenceDialect.execute(target, "START TRANSACTION READ ONLY");
+    UnnamedStatements.execute(target, "START TRANSACTION READ ONLY");
     source = statement;
     result = null;
     try {
@@ -151,7 +150,7 @@ final class StreamedQuery {
     }
     boolean chains = UnnamedStatements.isTrue(target, "SELECT @@completion_type = 'CHAIN'");
     for (String sql : chains ? UNCHAINED_COMMIT : List.of("COMMIT")) {
-      MysqlFenceDialect.execute(target, sql);
+      UnnamedStatements.execute(target, sql);
     }
     source = null;
   }

@@ -3,7 +3,6 @@ package dev.incumbent.fence.jdbc.internal.datasource;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.IncumbentException;
-import dev.incumbent.fence.jdbc.ElectionRows;
 import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.TaskLock;
 import java.sql.Connection;

@@ -5,7 +5,7 @@ import dev.incumbent.fence.jdbc.internal.datasource.TransactionTasks.PartialFail
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
-import dev.incumbent.fencing.internal.SqlCommands;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
-import dev.incumbent.fencing.internal.SqlCommands;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,21 +12,31 @@ import java.util.List;
  * <p>Threads: safe for use by any thread; each sees only its own.
  */
 public final class ThreadTransactions {
+  /** The current transaction of a connection. */
+  interface Tracked {
+    /** Also called by other threads. */
+    boolean isClosed();
+
+    boolean isOpen();
+
+    End end();
+  }
+
   /** A thread with more is probably filling a pool for others, so its oldest entry is dropped. */
   private static final int MAX_TRACKED = 64;
 
   @SuppressWarnings("ThreadLocalUsage") // One per data source, which is long-lived.
-  private final ThreadLocal<List<WeakReference<ConnectionTransaction>>> taken =
+  private final ThreadLocal<List<WeakReference<Tracked>>> taken =
       ThreadLocal.withInitial(ArrayList::new);
 
-  void add(ConnectionTransaction transaction) {
-    List<WeakReference<ConnectionTransaction>> own = taken.get();
+  void add(Tracked transaction) {
+    List<WeakReference<Tracked>> own = taken.get();
     own.removeIf(reference -> {
-      ConnectionTransaction earlier = reference.get();
+      Tracked earlier = reference.get();
       return earlier == null || earlier.isClosed();
     });
     if (own.size() == MAX_TRACKED) {
-      own.remove(0);
+      own.removeFirst();
     }
     own.add(new WeakReference<>(transaction));
   }

@@ -1,12 +1,11 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
-import dev.incumbent.fence.jdbc.ElectionRows;
-import dev.incumbent.fence.jdbc.ElectionRows.ElectionRow;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;
 import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
+import dev.incumbent.fence.jdbc.internal.datasource.ElectionRows.ElectionRow;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
-import dev.incumbent.fencing.internal.SqlCommands;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Wrapper;

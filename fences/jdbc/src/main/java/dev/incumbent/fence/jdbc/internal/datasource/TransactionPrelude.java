@@ -1,8 +1,8 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
-import dev.incumbent.fencing.internal.SqlCommands;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;

@@ -4,16 +4,14 @@ import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.IncumbentException;
-import dev.incumbent.fence.jdbc.ElectionRows;
 import dev.incumbent.fence.jdbc.internal.datasource.ConnectionTransaction.Demarcation;
-import dev.incumbent.fence.jdbc.internal.datasource.ConnectionTransaction.DriverCall;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.H2FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.dialects.SqliteFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
-import dev.incumbent.fencing.internal.SqlCommands;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -40,6 +38,7 @@ final class TransactionTasks {
   private final ConnectionTransaction transaction;
   private final Connection target;
   private final ElectionRows rows;
+  private final JtaTaskChecks jta;
   private final AuditedStatements audit;
   private final DriverSession session;
 
@@ -60,12 +59,13 @@ final class TransactionTasks {
   TransactionTasks(
       ConnectionTransaction transaction,
       Connection target,
-      ElectionRows rows,
+      DataSourceState state,
       AuditedStatements audit,
       DriverSession session) {
     this.transaction = transaction;
     this.target = target;
-    this.rows = rows;
+    this.rows = state.rows();
+    this.jta = state.jtaTasks();
     this.audit = audit;
     this.session = session;
   }
@@ -100,7 +100,7 @@ final class TransactionTasks {
       }
       throw e;
     }
-    if (!target.getAutoCommit() && rows.jtaTasks().join(target, lineage)) {
+    if (!target.getAutoCommit() && jta.join(target, lineage)) {
       audit.isTaskChecked = true;
       managed = lineage;
       lineage = Lineage.NONE;
@@ -281,7 +281,7 @@ final class TransactionTasks {
 
   /** A transaction manager that the fence does not know may commit what a task has left open. */
   void beforeClose() throws SQLException {
-    rows.jtaTasks().beforeClose(target);
+    jta.beforeClose(target);
     if (!lineage.isEmpty()
         && !transaction.isRefused()
         && !session.isGone()

@@ -8,7 +8,9 @@
  * NestedWriters}), and {@code ConnectionTransaction}, which has the state table of a transaction.
  * In autocommit mode, a statement is an {@code AutocommitCall} or a {@code StreamedQuery}. {@code
  * TransactionTasks} checks the tasks that a leader has started, {@code DriverSession} finds work
- * that has bypassed the proxies, and {@code AuditedStatements} reports to audits.
+ * that has bypassed the proxies, and {@code AuditedStatements} reports to audits. {@code
+ * ChangedRows} and {@code JtaWrites} find the commits that have written. All connections share a
+ * {@code DataSourceState}, with its {@code ElectionRows}.
  *
  * <p>{@code TransactionLock} knows whether a transaction still holds its lock, and {@code
  * TransactionPrelude} which statements may precede the check. A task is checked by {@code

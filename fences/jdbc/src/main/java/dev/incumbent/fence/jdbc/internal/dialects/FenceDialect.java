@@ -3,7 +3,6 @@ package dev.incumbent.fence.jdbc.internal.dialects;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.fence.jdbc.FenceRecord;
 import dev.incumbent.fencing.GrantId;
-import dev.incumbent.fencing.internal.SqlCommands;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -83,9 +82,7 @@ public sealed interface FenceDialect
       Connection connection, String scope, GrantId grant, IdleLimit idle, TaskLock lock)
       throws SQLException {
     try {
-      // SQLite's writer has the file's only lock already, and a reader must not wait for it.
-      return lock == TaskLock.NEVER
-              || (lock == TaskLock.IF_WRITTEN && this instanceof SqliteFenceDialect)
+      return lock == TaskLock.NEVER || (lock == TaskLock.IF_WRITTEN && hasSingleWriter())
           ? table().read(connection, scope)
           : holdForOneStatement(connection, scope, grant, idle).row();
     } catch (SQLException e) {
@@ -94,6 +91,11 @@ public sealed interface FenceDialect
       }
       throw e;
     }
+  }
+
+  /** Whether a writer has the database's only lock already, for which a reader must not wait. */
+  default boolean hasSingleWriter() {
+    return false;
   }
 
   /** Whether {@link #hold} can set a timeout after which the server ends an idle transaction. */

@@ -4,7 +4,6 @@ import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.fence.jdbc.FenceRecord;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
-import dev.incumbent.fence.jdbc.internal.FenceRefusals;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.TokenSpace;
@@ -157,13 +156,6 @@ public final class FenceTable {
     }
     var _ = insert(connection, prefix, scope, space);
     return true;
-  }
-
-  /** Rejects an election that would use the row of {@link #ANY_SCOPE} as its own. */
-  public static void requireUnreserved(FenceRecord row, TokenSpace space) {
-    if (row.space().equals(ANY_SPACE) && !space.equals(ANY_SPACE)) {
-      throw FenceRefusals.reserved().toException();
-    }
   }
 
   public static FenceRecord record(ResultSet row) throws SQLException {

@@ -8,7 +8,6 @@ import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ClaimStart;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.RaiseOutcome;
 import dev.incumbent.fencing.GrantId;
-import dev.incumbent.fencing.internal.SqlCommands;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;

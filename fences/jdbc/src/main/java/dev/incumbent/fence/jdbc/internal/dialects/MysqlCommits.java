@@ -1,6 +1,5 @@
 package dev.incumbent.fence.jdbc.internal.dialects;
 
-import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -51,8 +50,9 @@ public final class MysqlCommits {
    * @param isStillBorrowed false once the session may have another user
    */
   public static void cancelBetweenCommits(
-      Connection connection, long session, BooleanSupplier isStillBorrowed) throws SQLException {
-    String query = SqlDialect.of(connection) == SqlDialect.MARIADB ? MARIADB : MYSQL_OWN;
+      Connection connection, long session, boolean isMariadb, BooleanSupplier isStillBorrowed)
+      throws SQLException {
+    String query = isMariadb ? MARIADB : MYSQL_OWN;
     for (int i = 0; i < POLLS; i++) {
       if (!UnnamedStatements.isTrue(connection, query + session)) {
         if (isStillBorrowed.getAsBoolean()) {

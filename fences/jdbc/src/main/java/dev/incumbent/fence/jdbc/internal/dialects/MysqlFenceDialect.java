@@ -15,7 +15,6 @@ import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ServerIdentity;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
-import dev.incumbent.fencing.internal.SqlCommands;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -338,7 +337,7 @@ public final class MysqlFenceDialect implements FenceDialect {
 
   private LockedFence readAndMark(Connection connection, String scope) throws SQLException {
     Optional<FenceRecord> row = table.read(connection, scope);
-    execute(connection, "SAVEPOINT " + MysqlRowLock.SAVEPOINT);
+    UnnamedStatements.execute(connection, "SAVEPOINT " + MysqlRowLock.SAVEPOINT);
     return new LockedFence(row, MysqlRowLock.SAVEPOINT);
   }
 
@@ -362,7 +361,7 @@ public final class MysqlFenceDialect implements FenceDialect {
   @Override
   public boolean hasWritten(Connection connection) throws SQLException {
     try {
-      execute(connection, "SET TRANSACTION READ WRITE");
+      UnnamedStatements.execute(connection, "SET TRANSACTION READ WRITE");
       return false;
     } catch (SQLException e) {
       if (e.getErrorCode() == IN_TRANSACTION) {
@@ -429,7 +428,7 @@ public final class MysqlFenceDialect implements FenceDialect {
       return true;
     }
     try {
-      execute(connection, "RELEASE SAVEPOINT " + held.transaction());
+      UnnamedStatements.execute(connection, "RELEASE SAVEPOINT " + held.transaction());
       return true;
     } catch (SQLException e) {
       if (e.getErrorCode() == NO_SAVEPOINT) {
@@ -549,7 +548,7 @@ public final class MysqlFenceDialect implements FenceDialect {
   /** Returns false if there is no such session. */
   private static boolean kill(Connection connection, long session) throws SQLException {
     try {
-      execute(connection, "KILL " + session);
+      UnnamedStatements.execute(connection, "KILL " + session);
       return true;
     } catch (SQLException e) {
       if (e.getErrorCode() != NO_SUCH_SESSION) {
@@ -576,11 +575,5 @@ public final class MysqlFenceDialect implements FenceDialect {
       return endsOthers;
     }
     return DENIED.contains(refusal.getErrorCode()) ? seesLocks : "";
-  }
-
-  public static void execute(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 }

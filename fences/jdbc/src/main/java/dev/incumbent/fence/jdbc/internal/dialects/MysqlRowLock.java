@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc.internal.dialects;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.error.Failure;
 import dev.incumbent.fence.jdbc.FenceRecord;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -100,7 +101,7 @@ final class MysqlRowLock {
       getNumber(connection, scope);
     }
     if (needsSavepoint) {
-      MysqlFenceDialect.execute(connection, "SAVEPOINT " + SAVEPOINT);
+      UnnamedStatements.execute(connection, "SAVEPOINT " + SAVEPOINT);
     }
     return row;
   }

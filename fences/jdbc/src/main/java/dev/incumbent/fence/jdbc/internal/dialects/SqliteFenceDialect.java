@@ -63,6 +63,11 @@ public final class SqliteFenceDialect implements FenceDialect {
   }
 
   @Override
+  public boolean hasSingleWriter() {
+    return true;
+  }
+
+  @Override
   public String version(Connection connection) throws SQLException {
     return "SQLite " + connection.getMetaData().getDatabaseProductVersion();
   }

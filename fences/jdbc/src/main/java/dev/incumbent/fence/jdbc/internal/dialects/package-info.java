@@ -4,7 +4,8 @@
  * one. It may use {@code drivers}.
  *
  * <p>Start with {@code FenceDialect}, which has one implementation per database. {@code FenceTable}
- * has the statements that all share, and {@code DialectSource} detects the product.
+ * has the statements that all share, and {@code DialectSource} detects the product. {@code
+ * SqlCommands} classifies the application's SQL.
  */
 @ApiStatus.Internal
 @NullMarked

@@ -1,13 +1,13 @@
-package dev.incumbent.fence.jdbc;
+package dev.incumbent.fence.jdbc.internal.claims;
 
 import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
-import dev.incumbent.fence.jdbc.internal.claims.ClaimReceipts;
-import dev.incumbent.fence.jdbc.internal.claims.ClaimSurvey;
-import dev.incumbent.fence.jdbc.internal.claims.ClaimTurn;
-import dev.incumbent.fence.jdbc.internal.claims.HolderEviction;
+import dev.incumbent.fence.jdbc.JdbcFenceConfig;
+import dev.incumbent.fence.jdbc.internal.LoggerNames;
 import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
 import dev.incumbent.fence.jdbc.internal.connections.FailoverWatch;
+import dev.incumbent.fence.jdbc.internal.connections.ReservedPair;
+import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
 import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
@@ -16,14 +16,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,13 +29,12 @@ import org.jspecify.annotations.Nullable;
  * fence's own statements, and owns the helpers and threads that exist once per fence.
  *
  * <p>A claim needs up to two connections: one changes the fence row, and one evicts the sessions
- * that block it. They come from the {@link ClaimReservation} if one is open, or else from the pool.
+ * that block it. They come from the {@link ReservedPair} if one is open, or else from the pool.
  *
  * <p>Threads: thread-safe.
  */
-@ApiStatus.Internal
 public final class FenceDatabase {
-  private static final Logger LOG = System.getLogger(FailoverWatch.class.getName());
+  private static final Logger LOG = System.getLogger(LoggerNames.FAILOVER);
 
   private final AtomicBoolean hasCheckedTimeouts = new AtomicBoolean();
   private final Semaphore claimTurns = new Semaphore(ClaimTurn.PER_FENCE, true);
@@ -47,16 +44,16 @@ public final class FenceDatabase {
   private final ClaimSurvey survey;
   public final ClaimReceipts receipts;
 
-  /** The evictions that are waiting for a search for holders, and the time of its start. */
-  public final Map<HolderEviction, Long> searches = new ConcurrentHashMap<>();
+  /** The stop signal of each eviction that is searching for holders, and the search's start. */
+  final Map<CountDownLatch, Long> searches = new ConcurrentHashMap<>();
 
   /** Reused by frequent claims. Idle threads exit, because a fence is never closed. */
   private final ExecutorService threads;
 
   /** The latest reservation, which its owner may have closed since. */
-  private volatile @Nullable ClaimReservation reservation;
+  private volatile @Nullable ReservedPair reservation;
 
-  FenceDatabase(JdbcFenceConfig config) {
+  public FenceDatabase(JdbcFenceConfig config) {
     this.config = config;
     this.threads = Daemon.cachedPool("incumbent-claim-" + config.name());
     this.dialects = new DialectSource(config.schema());
@@ -85,18 +82,17 @@ public final class FenceDatabase {
     return threads;
   }
 
-  synchronized ClaimReservation reserve() throws SQLException {
+  public synchronized ReservedPair reserve() throws SQLException {
     if (openReservation() != null) {
       throw new IllegalStateException("Connections for claims are already reserved.");
     }
-    ClaimReservation created =
-        ClaimReservation.take(() -> failover.connect(config.claims()), threads);
+    ReservedPair created = ReservedPair.take(() -> failover.connect(config.claims()), threads);
     reservation = created;
     return created;
   }
 
-  @Nullable ClaimReservation openReservation() {
-    ClaimReservation current = reservation;
+  public @Nullable ReservedPair openReservation() {
+    ReservedPair current = reservation;
     return current == null || current.change().isClosed() ? null : current;
   }
 
@@ -107,18 +103,19 @@ public final class FenceDatabase {
 
   /** A connection on which to claim or move a fence row. */
   public BorrowedConnection borrowForChange() throws SQLException, InterruptedException {
-    ClaimReservation open = openReservation();
+    ReservedPair open = openReservation();
     return open == null ? borrow(config.claims()) : prepare(open.change().borrow());
   }
 
   /** A connection on which to end the sessions that hold a row. */
   public BorrowedConnection borrowForEviction() throws SQLException, InterruptedException {
-    ClaimReservation open = openReservation();
+    ReservedPair open = openReservation();
     return open == null ? borrow(config.claims()) : prepare(open.eviction().borrow());
   }
 
   private BorrowedConnection prepare(Connection taken) throws SQLException {
-    BorrowedConnection borrowed = BorrowedConnection.of(failover.watch(taken), dialects, true);
+    BorrowedConnection borrowed =
+        BorrowedConnection.of(new WatchedConnection(failover, taken), dialects, true);
     if (dialects.of(taken).canFailOver() && !hasCheckedTimeouts.getAndSet(true)) {
       warnOfMissingTimeouts(taken);
     }
@@ -151,15 +148,5 @@ public final class FenceDatabase {
         .distinct()
         .map(it -> "the pool validates connections without a timeout. Set its " + it + ".")
         .forEach(cause -> LOG.log(Level.WARNING, effect + cause));
-  }
-
-  /** Returns false if no thread could be started; a later attempt may succeed. */
-  public static boolean tryExecute(Executor threads, Runnable task) {
-    try {
-      threads.execute(task);
-      return true;
-    } catch (OutOfMemoryError | RejectedExecutionException _) {
-      return false;
-    }
   }
 }

@@ -1,4 +1,4 @@
-package dev.incumbent.fencing.internal;
+package dev.incumbent.fence.jdbc.internal.dialects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

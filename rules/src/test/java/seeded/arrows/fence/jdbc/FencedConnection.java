@@ -1,0 +1,7 @@
+package seeded.arrows.fence.jdbc;
+
+public interface FencedConnection {
+  StatementCalls statement();
+
+  SessionUsesStatement session();
+}

@@ -1,0 +1,5 @@
+package seeded.arrows.fence.jdbc;
+
+public interface SessionUsesStatement {
+  StatementCalls statement();
+}
