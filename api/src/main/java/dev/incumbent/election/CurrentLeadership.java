@@ -1,9 +1,9 @@
 package dev.incumbent.election;
 
+import dev.incumbent.election.internal.lineage.BeanCreation;
 import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.election.internal.lineage.LeadershipScope;
 import dev.incumbent.election.internal.lineage.Lineage;
-import dev.incumbent.election.internal.lineage.ParallelStreams;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A thread has <em>entered</em> a leadership while it runs {@link LeaderTask#lead}, {@link
  * AsyncLeaderTask#begin} or the work passed to {@link Leadership#call}. Other threads have none. A
- * framework's tasks remember the work that started them, but the writes of your own threads are not
- * fenced, unless you <em>propagate</em> the leadership with this class or {@link
- * Leadership#executor}:
+ * framework's tasks remember the work that started them, and so does a thread that the JDK creates
+ * for one task. The writes of your own threads and pools are not fenced, unless you
+ * <em>propagate</em> the leadership with this class or {@link Leadership#executor}:
  *
  * <pre>{@code
  * pool.execute(() -> save(order));                         // not fenced
@@ -85,15 +85,8 @@ public final class CurrentLeadership {
    * <p>Not guaranteed: any fencing of {@code work} or its tasks. A stale leader's are stored too.
    */
   public static void runDetached(Runnable work) {
-    Lineage.Scope lineage = Lineage.NONE.set();
-    try (lineage) {
-      Runnable marked =
-          () ->
-              ParallelStreams.runMarked(() -> {
-                work.run();
-                return work;
-              });
-      bind(null, marked).run();
+    try (var _ = propagate(null)) {
+      LeadershipScope.runTask(Lineage.NONE.set(), work);
     }
   }
 
@@ -113,12 +106,13 @@ public final class CurrentLeadership {
    *
    * <p>A timer or I/O thread may submit a continuation, such as that of {@code thenRunAsync}. If
    * the executor was wrapped under a leadership, a task whose submitter has none remembers that
-   * one, so its commits are checked.
+   * one, so its commits are checked. What a lazy singleton submits during its creation does not get
+   * the leadership of the bean's first user.
    */
   public static Executor wrap(Executor executor) {
     Lineage creator = Lineage.capture();
     return work -> {
-      if (find().isPresent()) {
+      if (BeanCreation.findPropagated().isPresent()) {
         executor.execute(wrap(work));
       } else {
         Lineage.captureOr(creator).execute(executor, work);
@@ -140,40 +134,31 @@ public final class CurrentLeadership {
    */
   public static <T extends @Nullable Object> Callable<T> wrapCallable(Callable<T> work) {
     Leadership leadership = find().orElse(null);
-    Lineage lineage = Lineage.current();
+    Lineage lineage = leadership == null ? Lineage.capture() : Lineage.NONE;
     if (leadership == null && lineage.isEmpty()) {
       return work;
     }
     return () -> {
       Lineage.Scope scope = leadership == null ? lineage.enter() : propagate(leadership)::close;
-      try (scope) {
-        return work.call();
-      }
+      return LeadershipScope.callTask(scope, work::call);
     };
   }
 
   /** Like {@link #wrapCallable}, for methods such as {@code CompletableFuture.supplyAsync}. */
   public static <T extends @Nullable Object> Supplier<T> wrapSupplier(Supplier<T> work) {
     Leadership leadership = find().orElse(null);
-    Lineage lineage = Lineage.current();
+    Lineage lineage = leadership == null ? Lineage.capture() : Lineage.NONE;
     if (leadership == null && lineage.isEmpty()) {
       return work;
     }
     return () -> {
       Lineage.Scope scope = leadership == null ? lineage.enter() : propagate(leadership)::close;
-      try (scope) {
-        return work.get();
-      }
+      return LeadershipScope.callTask(scope, work::get);
     };
   }
 
-  static Runnable bind(@Nullable Leadership leadership, Runnable work) {
-    return () -> {
-      Propagation propagation = propagate(leadership);
-      try (propagation) {
-        work.run();
-      }
-    };
+  static Runnable bind(Leadership leadership, Runnable work) {
+    return () -> LeadershipScope.runTask(propagate(leadership)::close, work);
   }
 
   /** The result of {@link #propagate}. Only the thread that obtained it may close it. */

@@ -47,10 +47,14 @@ final class DeterminismRules {
           "dev.incumbent.election.internal.lineage.Submission",
           "dev.incumbent.election.internal.lineage.FenceOptOut",
           "dev.incumbent.election.internal.lineage.ParallelStreams",
+          "dev.incumbent.election.internal.lineage.LineageScope",
+          "dev.incumbent.election.internal.lineage.CommitCallbacks",
+          "dev.incumbent.election.internal.lineage.BeanCreation",
           // It reads another library's thread-local for locks and fences: nothing in core asks.
           "dev.incumbent.fencing.internal.DsTransactions",
           // The JDBC fence reports to a job's runner through them: nothing in core does.
           "dev.incumbent.fencing.internal.EarlyEnds",
+          "dev.incumbent.fencing.internal.FencedCommits",
           "dev.incumbent.fencing.internal.SecondConnections",
           // Fences and the starter report other libraries through it: nothing in core does.
           "dev.incumbent.fencing.internal.MissingHooks",

@@ -1,7 +1,10 @@
 package dev.incumbent.fencing.internal;
 
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.lineage.CommitCallbacks;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 
 /**
  * Learns from the JDBC fence of each commit that has changed the application's rows.
@@ -9,7 +12,14 @@ import java.util.List;
  * <p>Threads: thread-safe.
  */
 public final class FencedCommits {
+  private static final Set<Runnable> OBSERVERS = new CopyOnWriteArraySet<>();
+
   private FencedCommits() {}
+
+  /** From now on, runs this on the thread of each such commit. Idempotent. */
+  public static void observe(Runnable observer) {
+    OBSERVERS.add(observer);
+  }
 
   /**
    * Records that the calling thread has just committed changed rows. Under Narayana, the call
@@ -20,5 +30,7 @@ public final class FencedCommits {
    */
   public static void noteWrite(List<Leadership> checked) {
     checked.forEach(it -> SecondConnections.noteCommit(it.grant()));
+    CommitCallbacks.noteWrite();
+    OBSERVERS.forEach(Runnable::run);
   }
 }

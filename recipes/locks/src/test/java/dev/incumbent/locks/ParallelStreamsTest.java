@@ -7,6 +7,7 @@ import dev.incumbent.LeadOptions;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.testing.Await;
@@ -125,6 +126,21 @@ class ParallelStreamsTest extends LockFixture {
     leadership.giveUp("planted");
 
     assertThat(unrelatedWrite()).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void s3_aFormerLeadersTaskInAStreamCountsUnlessItIsPeriodic(boolean isPeriodic) throws Exception {
+    Pair stream = new Pair(() -> true, this::write);
+    Runnable task = asLeader(Lineage::capture).bindScheduled(stream::run, isPeriodic);
+    candidacy.close();
+    Await.until(() -> leadership.remaining().isZero());
+    pool.execute(task);
+    stream.awaitStart();
+
+    assertThat(unrelatedWrite() == null).isEqualTo(isPeriodic);
+    stream.own.complete(true);
+    stream.finishOther();
   }
 
   @Test

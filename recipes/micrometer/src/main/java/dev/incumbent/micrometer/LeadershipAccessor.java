@@ -2,6 +2,7 @@ package dev.incumbent.micrometer;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.lineage.BeanCreation;
 import io.micrometer.context.ContextRegistry;
 import io.micrometer.context.ThreadLocalAccessor;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ public final class LeadershipAccessor implements ThreadLocalAccessor<Leadership>
 
   @Override
   public @Nullable Leadership getValue() {
-    return CurrentLeadership.find().orElse(null);
+    return BeanCreation.findPropagated().orElse(null);
   }
 
   @Override

@@ -24,9 +24,15 @@ public final class LineageAccessor implements ThreadLocalAccessor<Lineage> {
     return lineage.isEmpty() ? null : lineage;
   }
 
+  /**
+   * A decorator can take a periodic task's snapshot once, when it is scheduled. That must not undo
+   * the scheduler's renewal. Nothing is renewed here, because a step may belong to a one-off task.
+   */
   @Override
   public void setValue(Lineage lineage) {
-    OpenScopes.push(new Step(lineage.enter()));
+    Lineage own = Lineage.current();
+    boolean isRenewed = own.isRenewalOf(lineage) && !OpenScopes.has(Step.class);
+    OpenScopes.push(new Step((isRenewed ? own : lineage).enter()));
   }
 
   /**

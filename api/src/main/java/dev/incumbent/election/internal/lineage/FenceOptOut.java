@@ -46,8 +46,8 @@ public record FenceOptOut(
     }
     CURRENT.set(new FenceOptOut(optsOut, origin, optedOut, remembered));
     Lineage.Scope scope = (optsOut ? Lineage.NONE : remembered).set();
-    try (scope) {
-      return ParallelStreams.runMarked(work::call);
+    try {
+      return LeadershipScope.callTask(scope, work::call);
     } finally {
       if (before == null) {
         CURRENT.remove();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeadershipScope {
   /** Work that throws only {@code E}. */
-  public interface Body<T extends @Nullable Object, E extends Exception> {
+  public interface Body<T extends @Nullable Object, E extends Throwable> {
     T run() throws E;
   }
 
@@ -34,10 +34,36 @@ public final class LeadershipScope {
     return resume(
         frame,
         () -> {
-          try (var _ = Lineage.entering(entered)) {
+          try (var _ = Lineage.entering(entered);
+              var _ = LineageScope.enter(entered)) {
             return ParallelStreams.runMarked(body);
           }
         });
+  }
+
+  /** Whether this frame of a thread's stack is a call of {@link #run}. */
+  static boolean isEntering(StackWalker.StackFrame frame) {
+    return frame.getClassName().equals(LeadershipScope.class.getName())
+        && frame.getMethodName().equals("run");
+  }
+
+  /** Runs a task, to which its parallel streams then belong, and closes its scope. */
+  public static <T extends @Nullable Object, E extends Throwable> T callTask(
+      Lineage.Scope scope, Body<T, E> task) throws E {
+    try (scope) {
+      return ParallelStreams.runMarked(task);
+    }
+  }
+
+  /** Like {@link #callTask}, for a task without a result. */
+  public static void runTask(Lineage.Scope scope, Runnable task) {
+    var _ =
+        callTask(
+            scope,
+            () -> {
+              task.run();
+              return task;
+            });
   }
 
   /** Runs a part of work that has already entered these frames' leaderships. */

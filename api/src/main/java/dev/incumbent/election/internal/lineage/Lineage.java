@@ -2,16 +2,18 @@ package dev.incumbent.election.internal.lineage;
 
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.FencedLeadership;
-import dev.incumbent.election.internal.lineage.ParallelStreams.Guess;
+import dev.incumbent.election.internal.lineage.RememberedLeadership.Kind;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.spi.ForwardingLeadership;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RunnableScheduledFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +34,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: immutable.
  */
 public final class Lineage {
-  public static final Lineage NONE = new Lineage(List.of());
+  public static final Lineage NONE = new Lineage(List.of(), Set.of(), null, false);
 
-  private static final ThreadLocal<@Nullable Lineage> CURRENT = new ThreadLocal<>();
-
-  /** Outermost first. Each is a {@link FencedLeadership} or a {@link Guess}. */
+  /** Outermost first. Each is a {@link FencedLeadership} or a {@link RememberedLeadership}. */
   private final List<Leadership> leaderships;
+
+  /** The steps that have led to this task since a commit; see {@link CommitCallbacks}. */
+  final Set<Integer> chain;
+
+  /** For one execution of a periodic task, the lineage with which that was scheduled. */
+  private final @Nullable Lineage scheduled;
+
+  /** It is or descends from a periodic execution that began after its leadership had ended. */
+  final boolean isLeftOver;
 
   /** Restores the thread's earlier state. Close it once, on the same thread, in reverse order. */
   public interface Scope extends AutoCloseable {
@@ -45,43 +54,71 @@ public final class Lineage {
     void close();
   }
 
-  private Lineage(List<Leadership> leaderships) {
+  private Lineage(
+      List<Leadership> leaderships,
+      Set<Integer> chain,
+      @Nullable Lineage scheduled,
+      boolean isLeftOver) {
     this.leaderships = leaderships;
+    this.chain = chain;
+    this.scheduled = scheduled;
+    this.isLeftOver = isLeftOver;
   }
 
-  static Lineage of(Stream<Leadership> all) {
-    return new Lineage(
-        all.map(it -> it instanceof Guess ? it : ForwardingLeadership.unwrap(it))
-            .filter(it -> it instanceof FencedLeadership || it instanceof Guess)
+  /** Returns a lineage with other leaderships, except those whose tasks have been detached. */
+  Lineage transform(UnaryOperator<Stream<Leadership>> change) {
+    List<Leadership> changed =
+        change
+            .apply(leaderships.stream())
+            .map(it -> it instanceof RememberedLeadership ? it : ForwardingLeadership.unwrap(it))
+            .filter(it -> it instanceof FencedLeadership || it instanceof RememberedLeadership)
             .distinct()
             .filter(it -> !tasks(it).isDetached())
-            .toList());
+            .toList();
+    return new Lineage(changed, chain, null, isLeftOver);
+  }
+
+  Lineage withChain(Set<Integer> steps) {
+    return new Lineage(leaderships, Set.copyOf(steps), null, isLeftOver);
   }
 
   /**
    * Returns the lineage of a task that the calling thread submits now: what the thread remembers,
-   * and the leaderships that it runs under, unless it has opted out of them.
+   * and the leaderships that it runs under, unless it has opted out of them. {@link BeanCreation}
+   * and {@link CommitCallbacks} make the exceptions.
    */
   public static Lineage capture() {
+    return capture(LineageScope.innermost());
+  }
+
+  static Lineage capture(@Nullable LineageScope scope) {
+    Lineage work = ofThread(scope == null ? NONE : scope.lineage);
+    return work.isEmpty()
+        ? NONE
+        : CommitCallbacks.follow(BeanCreation.forget(work, BeanCreation.SINGLETONS, scope));
+  }
+
+  /** Adds the leaderships that the calling thread runs under to what it remembers. */
+  static Lineage ofThread(Lineage remembered) {
     LeadershipFrame innermost = LeadershipFrame.innermost();
-    Lineage remembered = current();
     if (innermost == null || FenceOptOut.coversThread()) {
-      return remembered.isEmpty() ? NONE : of(remembered.leaderships.stream());
+      return remembered.isEmpty() ? NONE : remembered.transform(all -> all);
     }
-    return of(Stream.concat(remembered.leaderships.stream(), innermost.checked().stream()));
+    return remembered.transform(all -> Stream.concat(all, innermost.checked().stream()));
   }
 
   /**
    * Like {@link #capture}, but a thread that is no task and has not opted out gets the fallback.
    */
   public static Lineage captureOr(Lineage fallback) {
-    return CURRENT.get() == null ? fallback : capture();
+    LineageScope scope = LineageScope.innermost();
+    return scope != null && scope.isSet ? capture() : capture().with(fallback);
   }
 
   /** Returns what the calling thread remembers, without the leaderships that it runs under. */
   public static Lineage current() {
-    Lineage current = CURRENT.get();
-    return current == null ? NONE : current;
+    LineageScope scope = LineageScope.innermost();
+    return scope == null ? NONE : scope.lineage;
   }
 
   /**
@@ -89,8 +126,10 @@ public final class Lineage {
    * what it remembers, or else the work that may have started its parallel stream.
    */
   public static Lineage ofWrite() {
-    Lineage current = CURRENT.get();
-    return current == null ? ParallelStreams.findStarters() : current;
+    LineageScope scope = LineageScope.innermost();
+    return scope != null && (scope.isSet || !scope.lineage.isEmpty())
+        ? scope.lineage
+        : ParallelStreams.findStarters();
   }
 
   /**
@@ -135,22 +174,14 @@ public final class Lineage {
     if (isEmpty()) {
       return work;
     }
-    return () -> {
-      Scope scope = (isPeriodic ? renewed() : this).enter();
-      try (scope) {
-        work.run();
-      }
-    };
+    return () -> LeadershipScope.runTask((isPeriodic ? renewed() : this).enter(), work);
   }
 
   /** A task that {@link #bind} has wrapped. Discard its submission if it will never run. */
   public record QueuedTask(Submission submission, Runnable work) implements Runnable {
     @Override
     public void run() {
-      Scope scope = submission.enter();
-      try (scope) {
-        work.run();
-      }
+      LeadershipScope.runTask(submission.enter(), work);
     }
   }
 
@@ -165,7 +196,7 @@ public final class Lineage {
 
   /** Returns the union, without the leaderships whose tasks have been detached. */
   public Lineage with(Lineage other) {
-    return of(Stream.concat(leaderships.stream(), other.leaderships.stream()));
+    return transform(all -> Stream.concat(all, other.leaderships.stream()));
   }
 
   /** Registers a queued task, which an orderly end of the work awaits from now on. */
@@ -180,23 +211,38 @@ public final class Lineage {
 
   /**
    * Replaces each ended leadership with this replica's current one of that election, if there is
-   * one. A lock or a job's run is never replaced, because its next holder is other work.
+   * one. A lock or a job's run is never replaced, because its next holder is other work. A periodic
+   * task has no exemption, because it would lead for ever.
    */
   public Lineage renewed() {
-    return of(leaderships.stream().map(it -> tasks(it).findReplacement(it).orElse(it)));
+    Lineage now =
+        transform(all -> all.map(RememberedLeadership::withoutExemption).map(Lineage::renew));
+    boolean hasEnded = now.leaderships.stream().anyMatch(it -> it.remaining().isZero());
+    return new Lineage(now.leaderships, chain, this, hasEnded);
+  }
+
+  private static Leadership renew(Leadership work) {
+    return isExempt(work) ? work : tasks(work).findReplacement(work).orElse(work);
+  }
+
+  /** Whether this is the result of {@link #renewed} for the same leaderships as the other's. */
+  public boolean isRenewalOf(Lineage other) {
+    return scheduled != null && scheduled.leaderships.equals(other.leaderships);
   }
 
   /**
    * Renews what the calling thread remembers, for as long as it runs under leaderships that it
    * enters now. An ended acquisition of the same lock is forgotten.
    */
-  public static Scope entering(List<Leadership> entered) {
+  static Scope entering(List<Leadership> entered) {
     Lineage before = current();
     if (before.isEmpty()) {
       return () -> {};
     }
-    return of(before.renewed().leaderships.stream()
-            .filter(it -> entered.stream().noneMatch(own -> isSuperseded(it, own))))
+    return before
+        .transform(all ->
+            all.map(Lineage::renew)
+                .filter(it -> entered.stream().noneMatch(own -> isSuperseded(it, own))))
         .enter();
   }
 
@@ -207,9 +253,7 @@ public final class Lineage {
 
   /** Makes this the calling thread's lineage, without a wait for it. */
   public Scope set() {
-    Lineage before = CURRENT.get();
-    CURRENT.set(this);
-    return before == null ? CURRENT::remove : () -> CURRENT.set(before);
+    return LineageScope.set(this);
   }
 
   /**
@@ -217,13 +261,15 @@ public final class Lineage {
    * nothing will repeat it.
    */
   public static void detach(Leadership work) {
-    of(Stream.of(work)).leaderships.forEach(it -> tasks(it).detach());
+    NONE.transform(_ -> Stream.of(work)).leaderships.forEach(it -> tasks(it).detach());
   }
 
-  /** Throws unless a leadership of a lineage is valid, or its tasks have been detached. */
+  /**
+   * Throws unless a leadership of a lineage is valid or exempt, or its tasks have been detached.
+   */
   public static void requireValid(Leadership work) {
     // In this order, because a lock detaches its tasks before it ends.
-    if (work.remaining().isZero() && !tasks(work).isDetached()) {
+    if (work.remaining().isZero() && !isExempt(work) && !tasks(work).isDetached()) {
       String message = work + " is no longer valid";
       Failure lost = new Failure(FailureCode.LEADERSHIP_LOST, message, "" + work.token(), "");
       throw rejected(work, lost.toException());
@@ -239,13 +285,18 @@ public final class Lineage {
 
   /** Whether the thread's parallel stream may also be unrelated to this leadership of a lineage. */
   public static boolean isGuess(Leadership leadership) {
-    return leadership instanceof Guess;
+    return leadership instanceof RememberedLeadership it && it.kind == Kind.GUESSED;
+  }
+
+  /** Whether the task follows from a commit of this leadership, which then must not reject it. */
+  public static boolean isExempt(Leadership leadership) {
+    return leadership instanceof RememberedLeadership it && it.kind == Kind.EXEMPT;
   }
 
   /** Returns the tasks of a leadership of a lineage. */
   public static StartedTasks tasks(Leadership leadership) {
-    return leadership instanceof Guess guess
-        ? guess.tasks
+    return leadership instanceof RememberedLeadership it
+        ? it.tasks
         : ((FencedLeadership) leadership).tasks();
   }
 }

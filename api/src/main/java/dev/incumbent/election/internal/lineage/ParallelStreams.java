@@ -1,14 +1,12 @@
 package dev.incumbent.election.internal.lineage;
 
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.internal.lineage.LeadershipScope.Body;
-import dev.incumbent.spi.ForwardingLeadership;
+import dev.incumbent.election.internal.lineage.RememberedLeadership.Kind;
 import dev.incumbent.spi.internal.Causes;
 import dev.incumbent.threads.internal.Daemon;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
@@ -36,9 +34,6 @@ public final class ParallelStreams {
   /** Above this, the stack of each valid work is read less often: in all once a millisecond. */
   private static final int ALWAYS_READ = 16;
 
-  private static final String GUESS =
-      "This thread runs a parallel stream, which may belong to that work. ";
-
   private static final ScheduledExecutorService TIMER =
       Daemon.timer(work -> Daemon.isolated("incumbent-streams", work));
 
@@ -51,8 +46,7 @@ public final class ParallelStreams {
    * Runs work whose streams belong to the calling thread's present leaderships. Its frame marks the
    * start of the work on the stack.
    */
-  public static <T extends @Nullable Object, E extends Exception> T runMarked(Body<T, E> body)
-      throws E {
+  static <T extends @Nullable Object, E extends Throwable> T runMarked(Body<T, E> body) throws E {
     RunningWork work = new RunningWork(INNERMOST.get());
     INNERMOST.set(work);
     if (!work.lineage.isEmpty()) {
@@ -87,7 +81,7 @@ public final class ParallelStreams {
     if (pool == null || ALL.isEmpty() || !isInStream(thread.getStackTrace(), 0)) {
       return Lineage.NONE;
     }
-    return Lineage.of(
+    return Lineage.NONE.transform(_ ->
         ALL.stream()
             .filter(it -> it.pool.equals(pool) && !it.thread.equals(thread) && it.counts())
             .flatMap(it -> it.guesses().stream()));
@@ -123,7 +117,7 @@ public final class ParallelStreams {
   /** One call of {@link #runMarked}. */
   private static final class RunningWork {
     final Thread thread = Thread.currentThread();
-    final Lineage lineage = Lineage.capture();
+    final Lineage lineage = findWork();
     final ForkJoinPool pool =
         ForkJoinTask.inForkJoinPool() ? ForkJoinTask.getPool() : ForkJoinPool.commonPool();
     final @Nullable RunningWork outer;
@@ -140,6 +134,14 @@ public final class ParallelStreams {
     RunningWork(@Nullable RunningWork outer) {
       this.outer = outer;
       this.depth = outer == null ? 1 : outer.depth + 1;
+    }
+
+    /** A former leader's periodic task would cause the rejection of other streams for ever. */
+    private static Lineage findWork() {
+      Lineage work = Lineage.ofThread(Lineage.current());
+      return work.transform(all ->
+          all.filter(it -> !Lineage.isExempt(it))
+              .filter(it -> !work.isLeftOver || !it.remaining().isZero()));
     }
 
     boolean counts() {
@@ -209,29 +211,12 @@ public final class ParallelStreams {
 
     synchronized List<Leadership> guesses() {
       if (guesses.isEmpty() && !hasEndedInTime) {
-        guesses = lineage.leaderships().stream().<Leadership>map(Guess::new).toList();
+        guesses =
+            lineage.leaderships().stream()
+                .<Leadership>map(it -> new RememberedLeadership(Kind.GUESSED, it))
+                .toList();
       }
       return guesses;
-    }
-  }
-
-  /** A leadership as an element remembers it: no longer, once its work has ended in time. */
-  static final class Guess extends ForwardingLeadership {
-    final StartedTasks tasks;
-
-    Guess(Leadership granted) {
-      super(granted);
-      tasks = new StartedTasks(Lineage.tasks(granted), GUESS);
-    }
-
-    @Override
-    public StopSignal stopSignal() {
-      return granted.stopSignal();
-    }
-
-    @Override
-    public <T> T call(Callable<T> work) throws Exception {
-      return granted.call(work);
     }
   }
 }

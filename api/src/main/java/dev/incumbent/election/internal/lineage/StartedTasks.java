@@ -50,7 +50,7 @@ public final class StartedTasks {
 
   /** Creates a part that can be detached by itself. Only its commits are awaited. */
   StartedTasks(StartedTasks whole, String explanation) {
-    this.current = Optional::empty;
+    this.current = whole.current;
     this.onRejected = () -> explanation + whole.rejected();
     this.whole = whole;
   }

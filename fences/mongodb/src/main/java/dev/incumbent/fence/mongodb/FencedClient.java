@@ -142,6 +142,7 @@ final class FencedClient implements InvocationHandler {
   private boolean needsTransaction(Leadership remembered) {
     return CLAIMED.getOrDefault(client, Set.of()).contains(remembered.space())
         && !Lineage.isGuess(remembered)
+        && !Lineage.isExempt(remembered)
         && !Lineage.tasks(remembered).isDetached();
   }
 

@@ -80,7 +80,8 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
             QuarkusSettings.class,
             QuarkusDatabase.class,
             ReplicaBeans.class,
-            CallerTransactions.class)
+            CallerTransactions.class,
+            TransactionEnds.class)
         .forEach(it -> classes.add(it.getName()));
     Stream.of(ReplicaLifecycle.class, LeaderMethods.class, JobMethods.class, LockMethods.class)
         .forEach(it -> classes.add(it.getName()));

@@ -2,6 +2,7 @@ package dev.incumbent.quarkus.internal;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.lineage.BeanCreation;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.election.internal.lineage.Submission;
 import java.util.Map;
@@ -29,7 +30,7 @@ public final class LeadershipContext implements ThreadContextProvider {
 
   @Override
   public ThreadContextSnapshot currentContext(Map<String, String> properties) {
-    Leadership leadership = isEnabled ? CurrentLeadership.find().orElse(null) : null;
+    Leadership leadership = isEnabled ? BeanCreation.findPropagated().orElse(null) : null;
     if (leadership != null) {
       return () -> CurrentLeadership.propagate(leadership)::close;
     }

@@ -1,5 +1,6 @@
 package dev.incumbent.spring.internal.tasks;
 
+import dev.incumbent.election.internal.lineage.LeadershipScope;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.election.internal.lineage.Submission;
 import java.util.Optional;
@@ -79,9 +80,6 @@ public final class AsyncLineage implements BeanPostProcessor {
       return call.proceed();
     }
     SUBMITTING.remove(); // The executor may be using the caller's thread.
-    Lineage.Scope scope = task.enter();
-    try (scope) {
-      return call.proceed();
-    }
+    return LeadershipScope.callTask(task.enter(), call::proceed);
   }
 }

@@ -2,6 +2,7 @@ package dev.incumbent.spring.internal.tasks;
 
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.election.internal.lineage.Submission;
+import dev.incumbent.spring.internal.Libraries;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Objects;
@@ -45,6 +46,9 @@ public final class ExecutorLineage implements BeanPostProcessor, SmartInitializi
 
   public ExecutorLineage(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
+    if (Libraries.isPresent("org.springframework.transaction.support.TransactionSynchronization")) {
+      CommitSynchronization.install();
+    }
   }
 
   @Override

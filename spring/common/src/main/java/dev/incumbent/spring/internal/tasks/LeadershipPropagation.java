@@ -1,6 +1,7 @@
 package dev.incumbent.spring.internal.tasks;
 
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.internal.lineage.BeanCreation;
 import dev.incumbent.micrometer.LeadershipAccessor;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,9 +85,15 @@ public final class LeadershipPropagation implements BeanPostProcessor {
   private static @Nullable Object wrapTask(MethodInvocation call) throws Throwable {
     Object[] arguments = call.getArguments();
     if (arguments.length > 0 && arguments[0] instanceof Runnable task) {
-      arguments[0] = CurrentLeadership.wrap(task);
+      arguments[0] = wrap(task);
     }
     return call.proceed();
+  }
+
+  private static Runnable wrap(Runnable task) {
+    boolean isLazyBeans =
+        CurrentLeadership.find().isPresent() && BeanCreation.findPropagated().isEmpty();
+    return isLazyBeans ? task : CurrentLeadership.wrap(task);
   }
 
   /** Spring Boot 3.5 gives its builders no decorator if the application has several. */
@@ -97,7 +104,7 @@ public final class LeadershipPropagation implements BeanPostProcessor {
   /** The last one is outermost, so the application's decorators run under the leadership too. */
   private static TaskDecorator around(Stream<TaskDecorator> own) {
     List<TaskDecorator> all = new ArrayList<>(own.toList());
-    all.add(CurrentLeadership::wrap);
+    all.add(LeadershipPropagation::wrap);
     return new CompositeTaskDecorator(all);
   }
 

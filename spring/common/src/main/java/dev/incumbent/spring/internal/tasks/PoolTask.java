@@ -1,5 +1,6 @@
 package dev.incumbent.spring.internal.tasks;
 
+import dev.incumbent.election.internal.lineage.LeadershipScope;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.election.internal.lineage.Submission;
 import java.util.concurrent.ExecutionException;
@@ -36,10 +37,7 @@ class PoolTask implements Runnable {
   @Override
   public void run() {
     hasStarted = true;
-    Lineage.Scope scope = submission.enter();
-    try (scope) {
-      work.run();
-    }
+    LeadershipScope.runTask(submission.enter(), work);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.incumbent.spring.internal.tasks;
 
+import dev.incumbent.election.internal.lineage.BeanCreation;
+import dev.incumbent.election.internal.lineage.LeadershipScope;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.election.internal.lineage.Submission;
 import dev.incumbent.internal.Misuses;
@@ -107,8 +109,10 @@ final class SchedulerLineage {
         // Spring 7 decorates a fixed-delay task when it is scheduled.
         arguments[0] = once.unwrap();
       }
-      if (!isCreatingBean()) {
-        wrap(call, () -> lineage.renewed().enter());
+      // A bean of any scope keeps its schedule after the work that first uses it.
+      Lineage own = BeanCreation.forget(lineage, AbstractAutowireCapableBeanFactory.class);
+      if (!own.isEmpty()) {
+        wrap(call, () -> own.renewed().enter());
       }
       return call.proceed();
     }
@@ -130,29 +134,10 @@ final class SchedulerLineage {
     }
   }
 
-  /** The schedule of a lazy bean belongs to the application, not to the work that first uses it. */
-  private static boolean isCreatingBean() {
-    String factory = AbstractAutowireCapableBeanFactory.class.getName();
-    return StackWalker.getInstance()
-        .walk(frames -> frames.anyMatch(it -> it.getClassName().equals(factory)));
-  }
-
   private static void wrap(MethodInvocation call, Supplier<Lineage.Scope> enter) {
     Object task = Objects.requireNonNull(call.getArguments()[0]);
-    Runnable runnable =
-        () -> {
-          Lineage.Scope scope = enter.get();
-          try (scope) {
-            ((Runnable) task).run();
-          }
-        };
-    Callable<?> callable =
-        () -> {
-          Lineage.Scope scope = enter.get();
-          try (scope) {
-            return ((Callable<?>) task).call();
-          }
-        };
+    Runnable runnable = () -> LeadershipScope.runTask(enter.get(), (Runnable) task);
+    Callable<?> callable = () -> LeadershipScope.callTask(enter.get(), ((Callable<?>) task)::call);
     call.getArguments()[0] =
         call.getMethod().getParameterTypes()[0] == Runnable.class ? runnable : callable;
   }

@@ -42,7 +42,8 @@ final class TaskCheck implements AutoCloseable {
   void check(Connection connection, List<Leadership> leaderships, boolean mayWriteLater)
       throws SQLException {
     for (Leadership work : leaderships) {
-      if (passed.contains(work) || !Lineage.tasks(work).beginCommit(this, isOver)) {
+      isFenced |= Lineage.isExempt(work);
+      if (needsNoCheck(work) || !Lineage.tasks(work).beginCommit(this, isOver)) {
         continue;
       }
       begun.add(work);
@@ -69,10 +70,10 @@ final class TaskCheck implements AutoCloseable {
   }
 
   boolean needsNoCheck(Leadership work) {
-    return passed.contains(work) || Lineage.tasks(work).isDetached();
+    return passed.contains(work) || Lineage.isExempt(work) || Lineage.tasks(work).isDetached();
   }
 
-  /** Whether a fence row has admitted the commit, and not only a lease. */
+  /** Whether a fence row has admitted the commit or the one that it follows, not only a lease. */
   boolean isFenced() {
     return isFenced;
   }
