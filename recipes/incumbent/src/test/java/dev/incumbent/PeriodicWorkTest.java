@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
@@ -16,6 +17,7 @@ import dev.incumbent.election.StopSignal;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobStatus;
 import dev.incumbent.periodic.PeriodicRun;
+import dev.incumbent.spi.ForwardingLeadership;
 import dev.incumbent.testing.Await;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -181,6 +183,51 @@ final class PeriodicWorkTest {
 
     assertThat(status().lastFailure().map(PeriodicRun::result))
         .contains(PeriodicRun.Result.TIMED_OUT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void aRunThatReturnsAtItsStopSignalIsRepeated(boolean hasLimit, boolean usesCurrent)
+      throws Exception {
+    LeadOptions options = hasLimit ? DAILY.maxRuntime(Duration.ofHours(1)) : DAILY;
+    CompletableFuture<Leadership> started = new CompletableFuture<>();
+    Candidacy first =
+        replica.lead(
+            "report",
+            options,
+            given -> {
+              started.complete(given);
+              (usesCurrent ? CurrentLeadership.find().orElseThrow() : given).stopSignal().await();
+            });
+    var _ = Await.answer(started);
+
+    first.close();
+
+    assertThat(view().orElseThrow().lastRun()).isEmpty();
+    assertThat(status().lastFailure().map(PeriodicRun::result))
+        .contains(PeriodicRun.Result.CUT_SHORT);
+    replicas.add("b").lead("report", options.candidate("b"), _ -> {});
+    Await.until(() -> status().lastSuccess().filter(it -> it.host().equals("b")).isPresent());
+  }
+
+  @Test
+  void aRunThatFinishesWithoutSeeingItsStopSignalIsCompleted() throws Exception {
+    CompletableFuture<Leadership> started = new CompletableFuture<>();
+    Candidacy candidacy =
+        replica.lead(
+            "report",
+            DAILY,
+            given -> {
+              assertThat(given.stopSignal().isSet()).isFalse();
+              started.complete(given);
+              ForwardingLeadership.unwrap(given).stopSignal().await();
+            });
+    var _ = Await.answer(started);
+
+    candidacy.close();
+
+    assertThat(view().orElseThrow().lastRun()).isPresent();
+    assertThat(status().lastFailure()).isEmpty();
   }
 
   @Test
