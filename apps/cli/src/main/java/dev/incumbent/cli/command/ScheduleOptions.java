@@ -83,7 +83,7 @@ public final class ScheduleOptions {
       paramLabel = "ZONE",
       description =
           "The time zone of --at or --cron, such as Europe/Berlin or UTC. "
-              + "Default: this host's time zone, unless the election has a stored one for --cron.")
+              + "Default: the one that the election has stored, or else this host's.")
   private @Nullable String zone;
 
   @Option(

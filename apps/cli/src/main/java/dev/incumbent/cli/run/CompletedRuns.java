@@ -47,10 +47,10 @@ final class CompletedRuns {
 
   private final Elections elections;
   private final ElectionName election;
-  private final Repetition repetition;
   private final NavigableSet<FencingToken> own = new ConcurrentSkipListSet<>();
   private final long startNanos;
   private final Optional<CronCursor> cron;
+  private volatile Repetition repetition;
   private volatile long tokenAtStart;
 
   CompletedRuns(
@@ -64,6 +64,11 @@ final class CompletedRuns {
     this.elections = elections;
     this.election = election;
     this.repetition = repetition;
+  }
+
+  /** Replaces the settings, before the wait starts. */
+  void follow(Repetition changed) {
+    repetition = changed;
   }
 
   /** Reads the election. Empty if it has never had a candidate. */

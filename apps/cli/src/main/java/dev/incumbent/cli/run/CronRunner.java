@@ -128,9 +128,11 @@ public final class CronRunner {
   private Optional<Integer> takeTurn() throws InterruptedException {
     boolean isFirst = turn.isEmpty();
     cursor.startTurn();
+    RunConfig current = configs.apply(cursor.schedule());
     LeaderCommandRunner runner =
         new LeaderCommandRunner(
-            configs.apply(cursor.schedule()),
+            current,
+            _ -> current, // The cursor follows the stored zone.
             coordinator,
             coordinatorUri,
             output,

@@ -13,10 +13,12 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.output.Output;
+import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.OverdueWatch;
 import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * Runs a command only while leading: campaigns, waits to be elected, and maps the outcome to an
@@ -37,7 +40,10 @@ public final class LeaderCommandRunner {
   private static final long RETRY_MILLIS = 200;
   private static final long LIMIT_MILLIS = 50;
 
-  private final RunConfig config;
+  /** Its schedule's zone can change once, at the first read of the election. */
+  private volatile RunConfig config;
+
+  private final Function<ZoneId, RunConfig> inStoredZone;
   private final Coordinator coordinator;
   private final CompletedRuns runs;
   private final LeaderCommand job;
@@ -49,15 +55,18 @@ public final class LeaderCommandRunner {
   private final CompletableFuture<Integer> end = new CompletableFuture<>();
 
   /**
+   * @param inStoredZone returns the settings for the zone that the election has stored for {@code
+   *     --at}
    * @param startNanos when the scheduler started this process, on {@code System.nanoTime}
    */
   public LeaderCommandRunner(
       RunConfig config,
+      Function<ZoneId, RunConfig> inStoredZone,
       Coordinator coordinator,
       String coordinatorUri,
       Output output,
       long startNanos) {
-    this(config, coordinator, coordinatorUri, output, startNanos, Optional.empty());
+    this(config, inStoredZone, coordinator, coordinatorUri, output, startNanos, Optional.empty());
   }
 
   /**
@@ -65,12 +74,14 @@ public final class LeaderCommandRunner {
    */
   LeaderCommandRunner(
       RunConfig config,
+      Function<ZoneId, RunConfig> inStoredZone,
       Coordinator coordinator,
       String coordinatorUri,
       Output output,
       long startNanos,
       Optional<CronCursor> cron) {
     this.config = config;
+    this.inStoredZone = inStoredZone;
     this.coordinator = coordinator;
     Repetition repetition = config.repetition();
     this.runs =
@@ -114,6 +125,7 @@ public final class LeaderCommandRunner {
         return Optional.of(await(end));
       }
       try {
+        view.join().ifPresent(this::followStoredZone);
         runs.begin(view.join());
         Optional<CompletedRuns.Settled> why = runs.findSettled(view.join());
         why.ifPresent(notices::settled);
@@ -127,6 +139,14 @@ public final class LeaderCommandRunner {
         TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
       }
     }
+  }
+
+  /** Otherwise hosts in two zones would each start a period of their own. */
+  private void followStoredZone(ElectionView view) {
+    Optional<JobSchedule.Anchor> stored =
+        JobRecord.statusOf(view).schedule().flatMap(JobSchedule::anchor);
+    config = stored.map(it -> inStoredZone.apply(it.zone())).orElse(config);
+    runs.follow(config.repetition());
   }
 
   private int campaign() throws InterruptedException {

@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +96,24 @@ class ScheduledRunTest {
     assertThat(json.get("overdue").getAsBoolean()).isFalse();
     assertThat(json.getAsJsonObject("lastFailure").get("exitCode").getAsInt()).isEqualTo(77);
     assertThat(json.getAsJsonObject("lastSuccess").get("host").getAsString()).isEqualTo("c");
+  }
+
+  @Test
+  void hostsInTwoZonesFollowTheStoredOneUntilAZoneIsNamed() throws Exception {
+    // In the zone of b, a period starts between the two calls.
+    String at = "--at " + LocalTime.now(ZoneId.of("Asia/Tokyo")).minusHours(1).withNano(0);
+    long earlier = System.nanoTime() - Duration.ofHours(3).toNanos();
+    assertThat(runHere(at + " --zone Asia/Kolkata", System.err, earlier)).isZero();
+
+    exit(startIn("Asia/Tokyo", "b", at), 0);
+    assertThat(directory.resolve("runs")).doesNotExist();
+
+    exit(startIn("Asia/Tokyo", "c", at + " --force"), 0);
+    assertThat(command("list")).contains("Asia/Kolkata");
+
+    exit(startIn("America/Lima", "d", at + " --force --zone Asia/Tokyo"), 0);
+    assertThat(command("list")).contains("Asia/Tokyo");
+    assertThat(runs()).containsExactly("c", "d");
   }
 
   @Test
@@ -275,6 +294,19 @@ class ScheduledRunTest {
     RunProcess process = RunProcess.start(said, line.toArray(String[]::new));
     started.add(process);
     return process;
+  }
+
+  private RunProcess startIn(String zone, String host, String options) throws IOException {
+    List<String> line = new ArrayList<>(RunProcess.commandLine());
+    line.addAll(List.of("run", "job", "--coordinator", uri, "--as", host));
+    line.addAll(List.of(options.split(" ", -1)));
+    line.addAll(List.of("--", "sh", "-c", "cd " + directory + "; echo " + host + " >> runs"));
+    Path said = directory.resolve(started.size() + ".said");
+    ProcessBuilder builder =
+        new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(said.toFile());
+    builder.environment().put("TZ", zone);
+    started.add(new RunProcess(builder.start(), said));
+    return started.getLast();
   }
 
   /** Runs {@code true} from this JVM; returns the exit code. */
