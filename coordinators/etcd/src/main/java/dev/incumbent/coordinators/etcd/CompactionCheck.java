@@ -14,9 +14,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Warns while etcd keeps more revisions than a budget. If etcd is then also almost full ({@link
- * EtcdSpace}), it suspends this client's candidates, until a check shows that either has ended. It
- * never compacts, because other clients may need the history.
+ * Warns while etcd keeps more revisions than a budget. If etcd has never compacted, and is also
+ * almost full ({@link EtcdSpace}), it suspends this client's candidates, until a check shows that
+ * one of these has ended. An etcd that compacts frees its revisions by itself, and may be full of
+ * other clients' keys. This class never compacts, because other clients may need the history.
  *
  * <p>A client cannot see etcd's settings, but it can read its own key at an old revision, which
  * fails once that revision is compacted. Only a write starts a check, so a client that only reads
@@ -124,9 +125,7 @@ final class CompactionCheck {
         .thenCompose(this::exceedsBudget)
         .thenCompose(exceeds ->
             exceeds
-                ? CompletableFuture.runAsync(
-                    () -> exceeded(EtcdSpace.read(connection, address)),
-                    work -> Daemon.start("incumbent-etcd-space", work))
+                ? keeps(1).thenCompose(this::exceeded)
                 : CompletableFuture.runAsync(this::resume, Runnable::run))
         .handle((_, failure) -> {
           if (failure != null) {
@@ -137,10 +136,11 @@ final class CompactionCheck {
   }
 
   private CompletableFuture<Boolean> exceedsBudget(long revision) {
-    if (revision <= budget) {
-      return CompletableFuture.completedFuture(false);
-    }
-    GetOption old = GetOption.builder().withRevision(revision - budget).withCountOnly(true).build();
+    return revision <= budget ? CompletableFuture.completedFuture(false) : keeps(revision - budget);
+  }
+
+  private CompletableFuture<Boolean> keeps(long revision) {
+    GetOption old = GetOption.builder().withRevision(revision).withCountOnly(true).build();
     // Not EtcdConnection.commit, which would reconnect after the usual reply, "compacted".
     return connection
         .client()
@@ -155,12 +155,27 @@ final class CompactionCheck {
                 : CompletableFuture.failedFuture(failure));
   }
 
-  private synchronized void exceeded(Optional<EtcdSpace> space) {
+  private CompletableFuture<Void> exceeded(boolean hasNeverCompacted) {
+    if (hasNeverCompacted) {
+      return CompletableFuture.runAsync(
+          () -> review(EtcdSpace.read(connection, address)),
+          work -> Daemon.start("incumbent-etcd-space", work));
+    }
+    resume();
+    warn(false);
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private synchronized void review(Optional<EtcdSpace> space) {
     if (space.filter(EtcdSpace::isAlmostFull).isPresent()) {
       suspend(space.get());
       return;
     }
     space.ifPresent(_ -> resume());
+    warn(space.isPresent());
+  }
+
+  private synchronized void warn(boolean canSuspend) {
     if (checkedNanos - nextWarningNanos >= 0) {
       nextWarningNanos = checkedNanos + INTERVAL_AFTER_WARNING.toNanos();
       dueNanos = nextWarningNanos;
@@ -170,7 +185,7 @@ final class CompactionCheck {
               .formatted(
                   address,
                   budget,
-                  space.isPresent()
+                  canSuspend
                       ? "Elections stop at three quarters of its quota."
                       : "If they fill its quota, etcd rejects the writes of all its clients.",
                   ADVICE));
@@ -183,7 +198,7 @@ final class CompactionCheck {
     }
     isSuspended = true;
     String cause =
-        ("%s uses %s of its quota of %s bytes, and keeps more than %s uncompacted revisions."
+        ("%s uses %s of its quota of %s bytes, and has never compacted its more than %s revisions."
                 + " Elections are suspended, because a full etcd rejects the writes of all its clients."
                 + " Run 'etcdctl compact REVISION', and start %s")
             .formatted(address, space.usedBytes(), space.quotaBytes(), budget, ADVICE);
@@ -195,7 +210,7 @@ final class CompactionCheck {
   private synchronized void resume() {
     if (isSuspended) {
       isSuspended = false;
-      LOG.log(Level.INFO, "{0} has space again, so elections resume", address);
+      LOG.log(Level.INFO, "{0} has compacted or has space again, so elections resume", address);
       listener.accept(Optional.empty());
     }
   }

@@ -201,13 +201,23 @@ final class CompactionCheckTest {
   }
 
   @Test
-  void doesNotSuspendForOtherClientsDataWithinTheBudget() throws Exception {
+  void l6_onlyWarnsAboutAnAlmostFullEtcdThatHasCompacted() throws Exception {
     fillThreeQuarters();
     long revision = write(SMALL_BUDGET);
     server.ctl("compact", Long.toString(revision - SMALL_BUDGET + 1));
     assertThat(suspensions(address, revision)).isEmpty();
     assertThat(warnings).isEmpty();
-    assertThat(suspensions(address, write(1))).hasSize(1);
+    assertThat(suspensions(address, write(1))).isEmpty();
+    assertThat(warnings).singleElement().asString().contains("If they fill its quota");
+  }
+
+  @Test
+  void l6_resumesAfterACompactionThatLeavesMoreThanTheBudget() throws Exception {
+    fillThreeQuarters();
+    List<Optional<String>> reported = suspensions(address, write(SMALL_BUDGET));
+    assertThat(reported).singleElement().matches(Optional::isPresent);
+    server.ctl("compact", "2");
+    Await.until(() -> reported.getLast().isEmpty());
   }
 
   @Test
@@ -285,7 +295,7 @@ final class CompactionCheckTest {
       nanos.addAndGet(Duration.ofMinutes(1).toNanos());
     }
     write(1);
-    assertThat(transactions("OK")).isEqualTo(SMALL_BUDGET + 1 + 2);
+    assertThat(transactions("OK")).isEqualTo(SMALL_BUDGET + 1 + 2 * 2);
     assertThat(warnings).hasSize(2);
   }
 
