@@ -7,6 +7,7 @@ import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.StoreThrottledException;
 import dev.incumbent.error.UnavailableException;
@@ -60,6 +61,25 @@ final class OverloadTest {
       assertThat(leadership.stopSignal().await(ttl.plusSeconds(5))).as("told to stop").isFalse();
       front.delay(Duration.ZERO);
     }
+  }
+
+  /** The proportions of a webhook's 3 s and 4 s at the default TTL, with more room for a pause. */
+  @Test
+  void aWriteMayTakeFourFifthsOfTheCallTimeoutAndASlowerOneNamesTheRemedy() {
+    KubernetesAddress address = KubernetesAddress.of(URI.create(url));
+    try (KubernetesLeaseStore store = KubernetesLeaseStore.open(address, Duration.ofSeconds(10))) {
+      assertThat(store.compareAndSet(Leading.ORDERS, 0, FIRST)).isTrue();
+      front.delay(Duration.ofSeconds(8));
+      assertThat(store.compareAndSet(Leading.ORDERS, 1, version(2))).isTrue();
+      front.delay(Duration.ofSeconds(11));
+      assertThatThrownBy(() -> store.compareAndSet(Leading.ORDERS, 2, version(3)))
+          .isInstanceOf(OutcomeUnknownException.class)
+          .hasMessageContainingAll("admission webhook", "TTL of 20 s");
+    }
+  }
+
+  private static StoredRecord version(long number) {
+    return new StoredRecord(number, 0, "", FIRST.body());
   }
 
   @Test
