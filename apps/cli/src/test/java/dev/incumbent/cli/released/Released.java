@@ -89,7 +89,8 @@ public enum Released {
    * whose holder died. {@code quiescent.txt} has its token.
    */
   V0_11("1a46070f"),
-  V0_12("44f634b7");
+  V0_12("44f634b7"),
+  V0_13("10b03c98");
 
   private final String commit;
 

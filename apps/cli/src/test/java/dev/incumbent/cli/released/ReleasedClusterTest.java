@@ -110,6 +110,7 @@ final class ReleasedClusterTest {
           case V0_10 -> 7_931_406_297_244L;
           case V0_11 -> 7_964_456_007_744L;
           case V0_12 -> 7_988_834_759_244L;
+          case V0_13 -> 8_072_715_653_994L;
         };
     try (MovedNodes node = MovedNodes.start(directory.resolve("restored"))) {
       assertNextTokenIsAbove(lastTokenOfNode(release) + offset, node.uri());
@@ -132,7 +133,13 @@ final class ReleasedClusterTest {
         answer.assertStillGivenBy(nodes.uri());
       }
       boolean endsAt9002 =
-          Set.of(Released.V0_3, Released.V0_5, Released.V0_10, Released.V0_11, Released.V0_12)
+          Set.of(
+                  Released.V0_3,
+                  Released.V0_5,
+                  Released.V0_10,
+                  Released.V0_11,
+                  Released.V0_12,
+                  Released.V0_13)
               .contains(release);
       assertNextTokenIsAbove(endsAt9002 ? 9_002 : 9_003, nodes.uri());
     }
