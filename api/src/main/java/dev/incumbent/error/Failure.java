@@ -38,7 +38,7 @@ public record Failure(FailureCode code, String message, String value, String all
 
   /**
    * Returns whether a credential lacks a permission. The value is then the credential's name, and
-   * {@code allowed} is the permission's URI. The code is {@code REJECTED}, which clients of 0.12.0
+   * {@code allowed} is the permission's URI. The code is {@code REJECTED}, which clients of 0.13.0
    * also decode and do not retry.
    */
   public boolean isPermissionDenied() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The Java examples of 0.12.0 compile, unchanged, against the current code. They are read from the
+ * The Java examples of 0.13.0 compile, unchanged, against the current code. They are read from the
  * git history, so that no change can adapt them.
  *
  * <p>The examples in {@link #WITHOUT_LIBRARIES} are checked in part, because their frameworks are
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("ci")
 class ReleasedExamplesTest {
-  private static final String RELEASE = "44f634b7";
+  private static final String RELEASE = "10b03c98";
 
   private static final Pattern WITHOUT_LIBRARIES =
       Pattern.compile(
@@ -48,7 +48,7 @@ class ReleasedExamplesTest {
 
     assertThat(examples).hasSizeGreaterThan(80);
     assertThat(errors(examples))
-        .as("Programs that follow the docs of 0.12.0 must keep working. Restore what these use")
+        .as("Programs that follow the docs of 0.13.0 must keep working. Restore what these use")
         .isEmpty();
   }
 

@@ -59,8 +59,7 @@ final class EarlierNamesTest {
     for (Command command :
         List.of(
             new Command.Sequenced(session, 1, 0, campaign), new Command.CloseSession(session))) {
-      RecordEntry.Writer writer =
-          new RecordEntry.Writer(session, 20_000, "earlier", 0, 1, Map.of());
+      RecordEntry.Writer writer = new RecordEntry.Writer(session, 20_000, "earlier", 0, Map.of());
       record =
           record
               .apply(

@@ -14,11 +14,6 @@ import java.util.Optional;
  */
 public record ConnectedClient(
     long id, String name, String address, Optional<Instant> expiry, Optional<OpenSession> session) {
-  /**
-   * A status counter that every node reports, because 0.12.0's {@code clients} command requires it.
-   */
-  public static final String SUPPORTED = "clients.listable";
-
   /** A session, and the label that its client chose. */
   public record OpenSession(String id, String label) {}
 }

@@ -71,7 +71,6 @@ final class NodeMemberHost implements MemberHost {
 
   /** Adds these values to the counters, because the status message has a fixed format. */
   void addGauges(Map<String, Long> values, FormedCluster group, MemberService service) {
-    values.put(ConnectedClient.SUPPORTED, 1L);
     service.lostMembers().forEach(address -> values.put("member.lost:" + address, 1L));
     values.put(NodeView.VERSION_PREFIX + VERSION, 1L);
     values.put("format.level", (long) group.revision().level());

@@ -69,7 +69,7 @@ final class WireFrame {
     return hello(service, service.versions());
   }
 
-  /** Omits the highest version if there is only one, as 0.12.0 does. */
+  /** Omits the highest version if there is only one, as 0.13.0 does. */
   static ByteBuffer hello(WireService service, ProtocolVersions spoken) {
     boolean isOne = spoken.lowest() == spoken.highest();
     byte[] body = Arrays.copyOf(MAGIC, MAGIC.length + (isOne ? 2 : 3));

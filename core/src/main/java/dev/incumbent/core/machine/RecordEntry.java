@@ -82,17 +82,11 @@ public record RecordEntry(
    *
    * @param client a human-readable name of the client
    * @param atMillis its wall clock, for display only
-   * @param reads the level that it declares ({@link RecordState#LEVEL})
    * @param hints advisory strings by name, stored if the session holds the election after the entry
    *     ({@link RecordState#holderHint}); no line breaks, and no {@code =} in a name
    */
   public record Writer(
-      SessionId session,
-      long ttlMillis,
-      String client,
-      long atMillis,
-      int reads,
-      Map<String, String> hints) {}
+      SessionId session, long ttlMillis, String client, long atMillis, Map<String, String> hints) {}
 
   /**
    * The result of applying an entry, which takes effect once the store accepts it.

@@ -3,15 +3,16 @@ package dev.incumbent.core.machine;
 /**
  * The formats of an election's record, and every feature that is stored without a new one.
  *
- * <p>Replicas of 0.12.0 share a store with this release, and reject a format that they do not know.
+ * <p>Replicas of 0.13.0 share a store with this release, and reject a format that they do not know.
  * Most features therefore use an existing field, and stored records depend on each such use. Add
  * each new one here, and explain it in the class that reads it. Put new advisory data into {@link
- * HolderHints}. {@code MixedVersionsTest} runs 0.12.0 beside this release.
+ * HolderHints}. {@code MixedVersionsTest} runs 0.13.0 beside this release.
  *
  * <p>In a record:
  *
  * <ul>
- *   <li>Reply 0 of a session is the newest format that its client reads ({@link SnapshotCodec}).
+ *   <li>Reply 0 of a session is no longer written, and is dropped ({@link SnapshotCodec}). Its
+ *       value 3 meant quiescent records, so the next format is 4.
  *   <li>The holder's reply {@code Long.MAX_VALUE} is a failure whose message lists {@link
  *       HolderHints}: {@code at}, the time of the write; {@code lock}, the key of its liveness
  *       lock; and {@code heartbeat}.
@@ -43,13 +44,7 @@ enum RecordFormat {
   INITIAL(1),
 
   /** Adds the last completed run. */
-  COMPLETED_RUNS(2),
-
-  /**
-   * No record has this format. A session declares it if its client understands quiescent records.
-   * The next format is therefore 4.
-   */
-  QUIESCENT_RECORDS(3);
+  COMPLETED_RUNS(2);
 
   final int number;
 

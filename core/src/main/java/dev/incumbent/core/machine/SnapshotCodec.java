@@ -147,14 +147,12 @@ public final class SnapshotCodec {
   }
 
   /**
-   * The reply number under which a session's newest readable format is stored. No operation uses
-   * it. A replica of 0.12.0 rejects completed runs and suspends shared renewals while a session
-   * lacks it, so it must still be written.
+   * The reply number under which releases up to 0.13.0 stored the formats that a session reads. No
+   * operation uses it, so no client could acknowledge it.
    */
   private static final long READS = 0;
 
   private static ByteWriter writeSession(SessionRecord session) {
-    boolean declaresFormat = session.reads() > 1;
     ByteWriter out = new ByteWriter().u8(SESSION);
     ValueCodec.writeSessionId(out, session.id())
         .varint(session.ttlMillis())
@@ -162,10 +160,7 @@ public final class SnapshotCodec {
         .varint(session.change())
         .varint(session.presentTerm())
         .varint(session.acknowledged())
-        .varint(session.replies().size() + (declaresFormat ? 1 : 0));
-    if (declaresFormat) {
-      OperationCodec.writeResult(out.varint(READS), new OperationResult.Written(session.reads()));
-    }
+        .varint(session.replies().size());
     for (var reply : session.replies()) {
       OperationCodec.writeResult(out.varint(reply.key()), reply.value());
     }
@@ -185,10 +180,7 @@ public final class SnapshotCodec {
     for (int i = 0; i < replies; i++) {
       long number = in.varint();
       OperationResult result = OperationCodec.readResult(in);
-      session =
-          number == READS && result instanceof OperationResult.Written reads
-              ? session.withReads((int) Math.min(reads.version(), Integer.MAX_VALUE))
-              : session.withReply(number, result);
+      session = number == READS ? session : session.withReply(number, result);
     }
     return session;
   }

@@ -34,7 +34,7 @@ final class QuiescentFormatTest {
   }
 
   private void write(SessionId by, Map<String, String> hints, Operation... asked) {
-    var writer = new RecordEntry.Writer(by, TTL_MILLIS, "client", 0, RecordState.LEVEL, hints);
+    var writer = new RecordEntry.Writer(by, TTL_MILLIS, "client", 0, hints);
     List<Command> commands =
         Stream.of(asked).<Command>map(it -> new Command.Sequenced(by, ++number, 0, it)).toList();
     var entry = new RecordEntry(writer, 1, ++number, 0, true, List.of(), List.of(), commands);

@@ -80,7 +80,7 @@ final class RecordCodecTest {
             .apply(
                 new RecordEntry(
                     new RecordEntry.Writer(
-                        by, 2_000, "client " + by.low(), 1_700_000_000_000L, 1, Map.of()),
+                        by, 2_000, "client " + by.low(), 1_700_000_000_000L, Map.of()),
                     number,
                     -number,
                     40,

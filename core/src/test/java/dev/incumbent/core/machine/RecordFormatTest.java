@@ -5,6 +5,7 @@ import static dev.incumbent.core.machine.Ops.BERT;
 import static dev.incumbent.core.machine.Ops.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.codec.Golden;
 import dev.incumbent.core.machine.RecordEntry.RecordWrite;
 import dev.incumbent.core.protocol.Command;
@@ -17,21 +18,20 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The stored formats of a record, which replicas of 0.12.0 also read. */
+/** The stored formats of a record, which replicas of 0.13.0 also read. */
 final class RecordFormatTest {
-  private static final SessionId NEW = new SessionId(1, 1);
-  private static final SessionId OLD = new SessionId(2, 2);
+  private static final SessionId ONE = new SessionId(1, 1);
+  private static final SessionId TWO = new SessionId(2, 2);
 
   private RecordState record = RecordState.none(ORDERS);
   private long number;
 
-  private OperationResult write(SessionId by, int reads, Operation operation) {
+  private OperationResult write(SessionId by, Operation operation) {
     number++;
     RecordWrite write =
         record.apply(
             new RecordEntry(
-                new RecordEntry.Writer(
-                    by, 2_000, "web-" + by.low(), 1_000 + number, reads, Map.of()),
+                new RecordEntry.Writer(by, 2_000, "web-" + by.low(), 1_000 + number, Map.of()),
                 number,
                 -number,
                 0,
@@ -49,48 +49,48 @@ final class RecordFormatTest {
     return new Operation.RecordRun(ORDERS, new FencingToken(1), began);
   }
 
+  /** Up to 0.13.0, each session also stored the formats that it reads, which decoding drops. */
+  private void assertGolden(String name) {
+    Golden.assertBytes("record/" + name + "-undeclared.hex", record.encode().toArray());
+    Bytes earlier = Bytes.copyOf(Golden.readBytes("record/" + name + ".hex"));
+    assertThat(RecordState.decode(ORDERS, earlier).encode()).isEqualTo(record.encode());
+  }
+
   private int format() {
     return record.encode().toArray()[0];
   }
 
-  /** Without the declaration, a replica of 0.12.0 would reject its own completed runs. */
   @Test
-  void storesTheLevelThatEachSessionDeclares() {
-    write(NEW, RecordState.LEVEL, Ops.campaign(ORDERS, ANNA));
-    assertThat(record.state().tables().session(NEW).orElseThrow().reads()).isEqualTo(3);
-  }
-
-  @Test
-  void recordsARunBesideASessionThatDeclaresNoLevel() {
-    write(NEW, RecordState.FORMAT, Ops.campaign(ORDERS, ANNA));
-    write(OLD, 1, Ops.campaign(ORDERS, BERT));
-    assertThat(write(NEW, RecordState.FORMAT, run(5_000))).isEqualTo(new OperationResult.Done());
+  void recordsARunBesideAnotherSession() {
+    write(ONE, Ops.campaign(ORDERS, ANNA));
+    write(TWO, Ops.campaign(ORDERS, BERT));
+    assertThat(write(ONE, run(5_000))).isEqualTo(new OperationResult.Done());
     assertThat(record.view().orElseThrow().lastRun())
         .contains(new ElectionView.Run(new FencingToken(1), 5_000));
   }
 
   @Test
   void usesNoLaterFormatThanItNeeds() {
-    write(NEW, RecordState.FORMAT, Ops.campaign(ORDERS, ANNA));
+    write(ONE, Ops.campaign(ORDERS, ANNA));
     assertThat(format()).isEqualTo(1);
   }
 
   @Test
   void keepsTheBytesOfTheSecondFormat() {
-    write(NEW, RecordState.FORMAT, Ops.campaign(ORDERS, ANNA));
-    write(NEW, RecordState.FORMAT, run(1_700_000_000_000L));
-    Golden.assertBytes("record/run.hex", record.encode().toArray());
+    write(ONE, Ops.campaign(ORDERS, ANNA));
+    write(ONE, run(1_700_000_000_000L));
+    assertGolden("run");
   }
 
   /** The tokens continue after a removal. */
   @Test
   void s1_keepsTheBytesOfARemovedElection() {
-    write(NEW, RecordState.FORMAT, Ops.campaign(ORDERS, ANNA));
-    write(NEW, RecordState.FORMAT, Ops.release(ORDERS, new FencingToken(1)));
-    write(NEW, RecordState.FORMAT, new Operation.Remove(ORDERS));
-    Golden.assertBytes("record/removed.hex", record.encode().toArray());
+    write(ONE, Ops.campaign(ORDERS, ANNA));
+    write(ONE, Ops.release(ORDERS, new FencingToken(1)));
+    write(ONE, new Operation.Remove(ORDERS));
+    assertGolden("removed");
     assertThat(format()).isEqualTo(1);
-    write(OLD, 1, Ops.campaign(ORDERS, BERT));
+    write(TWO, Ops.campaign(ORDERS, BERT));
     assertThat(record.lease().orElseThrow().token()).isEqualTo(new FencingToken(2));
   }
 }

@@ -60,7 +60,7 @@ final class RecordLengthTest {
             .apply(
                 new RecordEntry(
                     new RecordEntry.Writer(
-                        by, 2_000, "client " + by.low(), 1_000 + number, 1, Map.of()),
+                        by, 2_000, "client " + by.low(), 1_000 + number, Map.of()),
                     number,
                     -number,
                     0,
@@ -162,7 +162,7 @@ final class RecordLengthTest {
     RecordWrite write =
         record.apply(
             new RecordEntry(
-                new RecordEntry.Writer(ONE, 2_000, "one", 9_000, 1, Map.of()),
+                new RecordEntry.Writer(ONE, 2_000, "one", 9_000, Map.of()),
                 99,
                 -99,
                 0,

@@ -36,7 +36,7 @@ final class RecordStateTest {
     number++;
     RecordEntry entry =
         new RecordEntry(
-            new RecordEntry.Writer(by, 2_000, "client " + by.low(), 1_000 + number, 1, Map.of()),
+            new RecordEntry.Writer(by, 2_000, "client " + by.low(), 1_000 + number, Map.of()),
             number,
             -number,
             floor,

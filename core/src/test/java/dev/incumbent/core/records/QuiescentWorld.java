@@ -97,10 +97,10 @@ abstract class QuiescentWorld {
     world.put(slot, Optional.of(new StoredRecord(version, 0, "", heartbeat.encode(slot))));
   }
 
-  /** Writes as an earlier release does: at level 2, and without ending any chain. */
+  /** Writes as an earlier release does, without ending any chain. */
   final void writeAsEarlierRelease(Operation operation) {
     SessionId id = new SessionId(5, world.random().nextLong());
-    var writer = new RecordEntry.Writer(id, TTL_MILLIS, "earlier", 0, 2, Map.of());
+    var writer = new RecordEntry.Writer(id, TTL_MILLIS, "earlier", 0, Map.of());
     List<Command> asked = List.of(new Command.Sequenced(id, 1, 0, operation));
     RecordState after =
         record(ELECTION)

@@ -238,7 +238,7 @@ final class StoreDeadProcessesTest {
     StoreClient holder = join("holder");
     holder.stop();
     RecordEntry.Writer earlier =
-        new RecordEntry.Writer(holder.session(), TTL_MILLIS, "holder", 0, 1, Map.of());
+        new RecordEntry.Writer(holder.session(), TTL_MILLIS, "holder", 0, Map.of());
     RecordState renewed =
         world
             .record()

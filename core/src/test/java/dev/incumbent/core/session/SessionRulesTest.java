@@ -5,11 +5,13 @@ import static dev.incumbent.core.session.ClientRig.B;
 import static dev.incumbent.core.session.ClientRig.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.election.StopSignal.Cause;
 import dev.incumbent.error.Failure;
@@ -89,6 +91,26 @@ class SessionRulesTest {
     ClientRig rig = ClientRig.waiting(Revocation.ON_SUSPICION);
 
     assertThat(renewalsWithin(rig, 5_000)).isEqualTo(50);
+  }
+
+  @Test
+  void renewsAtTheNormalRateForAJob() {
+    ClientRig rig = ClientRig.led();
+    var job =
+        new Operation.Campaign(
+            new ElectionName("job/invoices"),
+            ClientRig.CANDIDATE,
+            0,
+            Revocation.ON_SUSPICION,
+            List.of("db"),
+            "i",
+            Bytes.EMPTY,
+            false,
+            0);
+    rig.tell(new ClientEvent.Campaign(1, job, OptionalLong.empty(), true));
+    rig.open(A);
+
+    assertThat(renewalsWithin(rig, 5_000)).isEqualTo(5);
   }
 
   @Test

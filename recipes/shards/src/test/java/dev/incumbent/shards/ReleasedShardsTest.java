@@ -3,7 +3,6 @@ package dev.incumbent.shards;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.Incumbent;
-import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import java.io.IOException;
@@ -30,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("client")
 class ReleasedShardsTest {
-  private static final String COMMIT = "44f634b7";
+  private static final String COMMIT = "10b03c98";
 
   @Test
   void aReleasedMemberSharesAGroupWithOneThatHasHooks(@TempDir Path classes) throws Exception {
@@ -93,7 +92,7 @@ class ReleasedShardsTest {
         var files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
       List<Path> released = paths.filter(it -> it.toString().endsWith(".java")).toList();
       for (Path source : released) {
-        Files.writeString(source, withTodaysWiring(Files.readString(source)));
+        Files.writeString(source, withTodaysImports(Files.readString(source)));
       }
       var sources = files.getJavaFileObjectsFromPaths(released);
       String path = System.getProperty("java.class.path");
@@ -102,11 +101,9 @@ class ReleasedShardsTest {
     }
   }
 
-  /** The release calls two internal methods of the coordinator that are now in its wiring. */
-  private static String withTodaysWiring(String source) {
-    return source.replaceAll(
-        "([\\w.]+\\.coordinator\\(\\))\\.(reportProblems|minPollInterval)",
-        CoordinatorWiring.class.getName() + ".of($1).$2");
+  /** The release uses an internal class that has since moved. */
+  private static String withTodaysImports(String source) {
+    return source.replace("internal.LeadershipFrame;", "internal.lineage.LeadershipFrame;");
   }
 
   /** Takes this package from the release, and everything else from today. */

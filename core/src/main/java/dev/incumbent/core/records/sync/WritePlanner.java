@@ -283,7 +283,6 @@ final class WritePlanner {
             session.ttlMillis(),
             session.client(),
             step.wallMillis(),
-            RecordState.LEVEL,
             part.hints(known)),
         step.random().nextLong(),
         step.random().nextLong(),

@@ -48,7 +48,7 @@ class ClientBasicsTest {
         ClientPrograms.CLIENTS.toString(),
         "archive",
         "--output=" + archive,
-        "44f634b7");
+        "10b03c98");
     ClientPrograms.run(released, "tar", "-xf", archive);
 
     check(program.install(directory, released));

@@ -57,7 +57,7 @@ final class MixedJobTableTest {
       }
       """;
 
-  /** Takes the host's zone, the hours of the two jobs, and how each version leaves the zone out. */
+  /** Takes the host's zone, and the hours of the two jobs. */
   private static final String WITHOUT_ZONE =
       """
       import dev.incumbent.Incumbent;
@@ -77,8 +77,8 @@ final class MixedJobTableTest {
           Runtime.getRuntime().addShutdownHook(new Thread(() -> { jobs.close(); incumbent.close(); }));
           TransactionalJobTask write = (run, tx) -> tx.createStatement().execute(
               "INSERT INTO effect VALUES ('" + run.job() + "', " + run.scheduledFor().toEpochMilli() + ")");
-          jobs.scheduleTransactional(JobDefinition.of("tick", "*/2 * %2$s * * *"%4$s).catchUp(999), write);
-          jobs.scheduleTransactional(JobDefinition.of("later", "*/2 * %3$s * * *"%4$s), write);
+          jobs.scheduleTransactional(JobDefinition.of("tick", "*/2 * %2$s * * *").catchUp(999), write);
+          jobs.scheduleTransactional(JobDefinition.of("later", "*/2 * %3$s * * *"), write);
           jobs.schedule(JobDefinition.onRequest("pay"), run -> {
             Files.writeString(Path.of("key" + run.attempt()), run.idempotencyKey());
             Thread.sleep(run.attempt() == 1 ? Long.MAX_VALUE : 0);
@@ -143,8 +143,8 @@ final class MixedJobTableTest {
   void j4_eachInstantRunsOnceThroughAnUpgradeToHostsInAnotherZoneAndBack() throws Exception {
     String now = comingHours(STORED);
     String later = comingHours(OTHER);
-    String released = WITHOUT_ZONE.formatted(STORED, now, later, ", ZoneId.systemDefault()");
-    String current = WITHOUT_ZONE.formatted(OTHER, now, later, "");
+    String released = WITHOUT_ZONE.formatted(STORED, now, later);
+    String current = WITHOUT_ZONE.formatted(OTHER, now, later);
     Process old = start("old", ReleasedJar.path(), released);
     jobs(ReleasedJar.path(), "run pay --for 2026-01-31T03:00:00Z");
     Await.until(() -> Files.exists(directory.resolve("key1")));
@@ -161,7 +161,7 @@ final class MixedJobTableTest {
     assertThat(ticks)
         .isEqualTo(Stream.iterate(ticks.getFirst(), it -> it + 2_000).limit(ticks.size()).toList());
     assertThat(effects("later")).isEmpty();
-    assertThat(directory.resolve("key1")).hasContent("pay@2026-01-31T03:00:00Z#1");
+    assertThat(directory.resolve("key1")).hasContent("pay@2026-01-31T03:00:00Z");
     assertThat(directory.resolve("key2")).hasSameTextualContentAs(directory.resolve("key1"));
     assertThat(directory.resolve("first.log")).content().contains("stored one, Asia/Tokyo");
     for (String name : List.of("old", "first", "second", "rolled-back")) {

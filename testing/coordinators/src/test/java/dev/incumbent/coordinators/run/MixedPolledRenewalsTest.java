@@ -23,10 +23,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The last release cannot share renewals on MariaDB, but follows a holder of this version that
- * does.
- */
+/** On MariaDB, the last release follows a holder of this version that shares renewals. */
 @Tag("mariadb")
 @Timeout(900)
 @EnabledOnOs(OS.LINUX)

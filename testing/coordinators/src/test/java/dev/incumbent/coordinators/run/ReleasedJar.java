@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * INCUMBENT_JAR_<commit>} names a ready jar instead.
  */
 public final class ReleasedJar {
-  private static final String COMMIT = "44f634b7";
+  private static final String COMMIT = "10b03c98";
   private static final String VARIABLE = "INCUMBENT_JAR_" + COMMIT;
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final Path CACHE = ROOT.resolve("testing/coordinators/target/released-" + COMMIT);

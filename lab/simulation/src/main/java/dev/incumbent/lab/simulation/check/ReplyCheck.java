@@ -94,7 +94,7 @@ public final class ReplyCheck {
   private static Optional<OperationResult> resultWithoutChange(
       ClientMessage.Request request, RecordState state) {
     SessionId session = request.session();
-    var writer = new RecordEntry.Writer(session, 5_000, "check", 0, RecordState.LEVEL, Map.of());
+    var writer = new RecordEntry.Writer(session, 5_000, "check", 0, Map.of());
     List<Command> asked =
         List.of(
             new Command.Sequenced(

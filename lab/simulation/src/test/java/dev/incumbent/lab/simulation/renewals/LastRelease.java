@@ -22,7 +22,7 @@ import javax.tools.ToolProvider;
 
 /** Creates replicas that run the classes of the last release, in a class loader of their own. */
 final class LastRelease extends URLClassLoader {
-  private static final String COMMIT = "44f634b7";
+  private static final String COMMIT = "10b03c98";
 
   private static final Path ROOT = Path.of("..", "..");
 

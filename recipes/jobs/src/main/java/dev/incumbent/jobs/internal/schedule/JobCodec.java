@@ -42,7 +42,7 @@ public final class JobCodec {
   private static final String ADJUSTED = " adjusted for DST";
 
   /**
-   * Starts a cancelled run's {@code detail}, because 0.12.0 shares the table and rejects an unknown
+   * Starts a cancelled run's {@code detail}, because 0.13.0 shares the table and rejects an unknown
    * state.
    */
   private static final String CANCELLED = "Cancelled by an operator.";

@@ -168,7 +168,7 @@ public record JobCursor(long position, List<ClosedRange> closed) {
         + closed.stream().map(it -> " " + it.from() + ":" + it.to()).collect(Collectors.joining());
   }
 
-  /** Which ranges are skips. Existing tables, which 0.12.0 shares, store them apart. */
+  /** Which ranges are skips. Existing tables, which 0.13.0 shares, store them apart. */
   public List<Long> skips() {
     return closed.stream().filter(ClosedRange::isSkip).map(ClosedRange::from).toList();
   }

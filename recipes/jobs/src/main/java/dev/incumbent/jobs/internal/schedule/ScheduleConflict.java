@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * Replaces the stored schedule by that of a running replica, and keeps the due instants of both
  * (J-4). Since the last change, the two take turns as replaced schedules, each where it has an
- * instant that the other lacks. That needs no new column, so 0.12.0 can share the table.
+ * instant that the other lacks. That needs no new column, so 0.13.0 can share the table.
  */
 public record ScheduleConflict(Optional<CronSchedule> own, JobRow row, Instant now) {
   /** Bounds the work. Beyond so many due instants, only the replica's schedule applies. */
