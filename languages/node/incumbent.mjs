@@ -54,7 +54,7 @@ import { text as readText } from "node:stream/consumers";
  * @property {number | undefined} [backoffMillis]
  * @property {number | undefined} [timeoutMillis]
  * @property {number | undefined} [skipAfterMillis]
- * @property {"run-again" | "skip" | undefined} [onUnknownOutcome]
+ * @property {"run-again" | "skip" | "run-again-if-safe" | undefined} [onUnknownOutcome]
  * @property {string | undefined} [name] of this worker
  */
 
@@ -1424,9 +1424,10 @@ export class Agent {
 
   /**
    * Registers a function that one process runs for each scheduled time. Returning means success,
-   * unless its signal has been aborted: the run is then repeated. A transactional job succeeds only
-   * by committing after `complete`. Any other job is retried after an error only if it sets
-   * `maxAttempts` or `backoffMillis`.
+   * unless its signal has been aborted: the run is then cut short. A transactional job succeeds
+   * only by committing after `complete`. Any other job is repeated after an error, or after it was
+   * cut short, only if it sets `maxAttempts` or `backoffMillis`; `onUnknownOutcome: "run-again"`
+   * covers the latter.
    *
    * @param {Job} job
    * @param {(run: Run) => unknown} work

@@ -541,6 +541,10 @@ class StoppedError(Exception):
     """The work must not continue. Let it propagate, so that your transaction rolls back."""
 
 
+class TaskCancelledError(StoppedError):
+    """A coroutine was cancelled, at a point that it did not choose."""
+
+
 def describe(error: BaseException, is_stored: bool = False) -> str:
     """One line with the error and its causes. The root cause survives the limits on length."""
     parts: list[str] = []
@@ -980,7 +984,7 @@ async def drive(
         await work
         return None
     except asyncio.CancelledError:
-        return StoppedError("The task was cancelled.")
+        return TaskCancelledError("The task was cancelled.")
     except (Exception, SystemExit) as error:  # noqa: BLE001
         return error
     finally:
@@ -1036,6 +1040,7 @@ class Candidacy:
     ) -> None:
         # What to report about the newest grant. A worker may not even have seen it.
         self.outcome: Json = {"declined": True} if "job" in request else {}
+        self.outcome_headers: dict[str, str] = {}  # Not in the body, which old agents check.
         self.stall = ""  # Why the work makes no progress. The heartbeats report it.
         self._http = http
         self._request = request | {"requestId": uuid.uuid4().hex}
@@ -1078,8 +1083,8 @@ class Candidacy:
             run._lose()
         while self._pid == os.getpid():
             try:
-                self._http.call(self._path + "/stopped", self.outcome, timeout=2)
-                self.outcome = {"declined": True}
+                self._http.call(self._path + "/stopped", self.outcome, 2, self.outcome_headers)
+                self.outcome, self.outcome_headers = {"declined": True}, {}
                 return True
             except AgentError as error:
                 if not error.is_temporary or time.monotonic() > end:
@@ -1096,7 +1101,7 @@ class Candidacy:
         for _ in range(2):
             if self._path and self._pid == os.getpid():
                 with suppress(AgentError):
-                    self._http.call(self._path + "/leave", body, timeout=2)
+                    self._http.call(self._path + "/leave", body, 2, self.outcome_headers)
                     return
 
     def end(self, cause: str | None = None) -> None:
@@ -1277,6 +1282,7 @@ _MIN_BACKOFF_SECONDS = 1.0
 _MAX_BACKOFF_SECONDS = 60.0
 _EXIT_SECONDS = 10.0
 _MAX_HUNG_ATTEMPTS = 3
+_SAW_STOP = {"Incumbent-Saw-Stop": "true"}
 _CURRENT: ContextVar[Supervisor | None] = ContextVar("incumbent", default=None)
 
 
@@ -1547,8 +1553,13 @@ class Supervisor:
                 )
             # It may have left work undone. If it has called `complete`, its commit decides.
             is_interrupted = leadership._stop_seen and not leadership._is_transactional
+            if is_interrupted:
+                candidacy.outcome_headers = _SAW_STOP
             return {} if is_interrupted else {"returned": True}
         except BaseException as error:  # noqa: BLE001 - sys.exit() would end only this thread
+            is_cancelled = isinstance(error, TaskCancelledError)
+            if isinstance(leadership, Run) and leadership._stop_seen and not is_cancelled:
+                candidacy.outcome_headers = _SAW_STOP
             outcome = failure(leadership, error)
             if outcome:
                 log(logging.ERROR, "the %s failed", task.label, exc_info=True)
@@ -1734,14 +1745,15 @@ class Agent:
         backoff: float | None = None,
         timeout: float | None = None,
         skip_after: float | None = None,
-        on_unknown_outcome: Literal["run-again", "skip"] | None = None,
+        on_unknown_outcome: Literal["run-again", "skip", "run-again-if-safe"] | None = None,
         name: str | None = None,
     ) -> Callable[[_Job], _Job]:
         """Registers a function that one process runs for each scheduled time.
 
         Durations are in seconds. Returning means success, unless `should_stop` has been true: the
         run is then repeated. A transactional job succeeds only by committing after `Run.complete`.
-        Any other job is retried after an error only if it sets `max_attempts` or `backoff`.
+        Any other job is repeated after an error, a crash or a lost lease only if it sets
+        `max_attempts` or `backoff`; `on_unknown_outcome="run-again"` covers the last two.
         `adjust_for_dst` has no effect, because every job is adjusted.
         """
         definition: Json = {

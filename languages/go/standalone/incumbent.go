@@ -813,7 +813,7 @@ type Job struct {
 	Backoff          time.Duration `json:"-"`
 	Timeout          time.Duration `json:"-"`
 	SkipAfter        time.Duration `json:"-"`
-	OnUnknownOutcome string        `json:"onUnknownOutcome,omitempty"` // "run-again" or "skip"
+	OnUnknownOutcome string        `json:"onUnknownOutcome,omitempty"` // "run-again", "skip" or "run-again-if-safe"
 	Name             string        `json:"name,omitempty"`             // of this worker
 }
 
@@ -854,9 +854,10 @@ func (r *Run) requireCompletion() error {
 	return nil
 }
 
-// JobFunc performs a run. Nil means success, unless ctx has ended: the run is then repeated. A
-// transactional job succeeds only by committing after Complete. Any other job is retried after an
-// error only if it sets MaxAttempts or Backoff.
+// JobFunc performs a run. Nil means success, unless ctx has ended: the run is then cut short. A
+// transactional job succeeds only by committing after Complete. Any other job is repeated after an
+// error, or after it was cut short, only if it sets MaxAttempts or Backoff; OnUnknownOutcome
+// "run-again" covers the latter.
 type JobFunc func(ctx context.Context, run *Run) error
 
 // Schedule makes this process a worker of the job. One worker runs work for each scheduled time.

@@ -43,7 +43,7 @@
  * @property {number | undefined} [backoffMillis]
  * @property {number | undefined} [timeoutMillis]
  * @property {number | undefined} [skipAfterMillis]
- * @property {"run-again" | "skip" | undefined} [onUnknownOutcome]
+ * @property {"run-again" | "skip" | "run-again-if-safe" | undefined} [onUnknownOutcome]
  * @property {string | undefined} [name] of this worker
  */
 

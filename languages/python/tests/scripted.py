@@ -51,6 +51,8 @@ class Handler(BaseHTTPRequestHandler):
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         if call == "candidacies":
             self.server.lock_marks.append(self.headers["Incumbent-Lock"])
+        if call in ("stopped", "leave"):
+            self.server.stop_marks.append(self.headers["Incumbent-Saw-Stop"])
         script = self.server.replies.get(call)
         reply = script.pop(0) if script else STANDBY
         if "requestId" in body and isinstance(reply, dict):
@@ -74,6 +76,7 @@ class ScriptedAgent(ThreadingHTTPServer):
         self.replies: dict[str, list[Any]] = {}
         self.polls: dict[str, queue.Queue[object]] = {}
         self.lock_marks: list[str | None] = []
+        self.stop_marks: list[str | None] = []
         self.stalls: queue.Queue[str | None] = queue.Queue()  # One for each poll.
         self.posts: queue.Queue[tuple[str, Any]] = queue.Queue()
         threading.Thread(target=self.serve_forever, args=[0.01], daemon=True).start()

@@ -304,6 +304,24 @@ class JobTest(AgentCase):
         self.assertEqual(self.server.expect("stopped"), {"token": 1})
         self.assertEqual(self.sql, ["abort"])
 
+    def test_reports_a_stop_only_if_the_code_has_read_the_signal(self) -> None:
+        async def work(run: Run) -> None:
+            if run.token == 5:
+                return
+            self.server.answer(leading(run.token, state="stopping", reason="handover"))
+            if run.token != 3:
+                run.should_stop(PATIENCE)  # It blocks, so no cancellation comes first.
+            if run.token == 2:
+                run.raise_if_stopping()
+            if run.token >= 3:
+                await asyncio.Event().wait()
+
+        self.start(work)
+        for token in range(1, 6):
+            self.server.answer(leading(token))
+            self.server.expect("stopped")
+        self.assertEqual(self.server.stop_marks, ["true", "true", None, None, None])
+
     def test_transactional_run_fails_without_its_completion(self) -> None:
         self.start(lambda run: run.token == 1 or run.complete(self.sql.append))
         self.server.answer(leading(1, sql=TRANSACTIONAL))

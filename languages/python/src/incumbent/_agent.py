@@ -119,14 +119,15 @@ class Agent:
         backoff: float | None = None,
         timeout: float | None = None,
         skip_after: float | None = None,
-        on_unknown_outcome: Literal["run-again", "skip"] | None = None,
+        on_unknown_outcome: Literal["run-again", "skip", "run-again-if-safe"] | None = None,
         name: str | None = None,
     ) -> Callable[[_Job], _Job]:
         """Registers a function that one process runs for each scheduled time.
 
         Durations are in seconds. Returning means success, unless `should_stop` has been true: the
         run is then repeated. A transactional job succeeds only by committing after `Run.complete`.
-        Any other job is retried after an error only if it sets `max_attempts` or `backoff`.
+        Any other job is repeated after an error, a crash or a lost lease only if it sets
+        `max_attempts` or `backoff`; `on_unknown_outcome="run-again"` covers the last two.
         `adjust_for_dst` has no effect, because every job is adjusted.
         """
         definition: Json = {

@@ -14,7 +14,7 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 
 from ._common import RETRY_SECONDS
-from ._errors import StoppedError
+from ._errors import TaskCancelledError
 from ._leadership import Leadership
 from ._log import log
 
@@ -87,7 +87,7 @@ async def drive(
         await work
         return None
     except asyncio.CancelledError:
-        return StoppedError("The task was cancelled.")
+        return TaskCancelledError("The task was cancelled.")
     except (Exception, SystemExit) as error:  # noqa: BLE001
         return error
     finally:

@@ -39,6 +39,7 @@ class Candidacy:
     ) -> None:
         # What to report about the newest grant. A worker may not even have seen it.
         self.outcome: Json = {"declined": True} if "job" in request else {}
+        self.outcome_headers: dict[str, str] = {}  # Not in the body, which old agents check.
         self.stall = ""  # Why the work makes no progress. The heartbeats report it.
         self._http = http
         self._request = request | {"requestId": uuid.uuid4().hex}
@@ -81,8 +82,8 @@ class Candidacy:
             run._lose()
         while self._pid == os.getpid():
             try:
-                self._http.call(self._path + "/stopped", self.outcome, timeout=2)
-                self.outcome = {"declined": True}
+                self._http.call(self._path + "/stopped", self.outcome, 2, self.outcome_headers)
+                self.outcome, self.outcome_headers = {"declined": True}, {}
                 return True
             except AgentError as error:
                 if not error.is_temporary or time.monotonic() > end:
@@ -99,7 +100,7 @@ class Candidacy:
         for _ in range(2):
             if self._path and self._pid == os.getpid():
                 with suppress(AgentError):
-                    self._http.call(self._path + "/leave", body, timeout=2)
+                    self._http.call(self._path + "/leave", body, 2, self.outcome_headers)
                     return
 
     def end(self, cause: str | None = None) -> None:

@@ -26,6 +26,10 @@ class StoppedError(Exception):
     """The work must not continue. Let it propagate, so that your transaction rolls back."""
 
 
+class TaskCancelledError(StoppedError):
+    """A coroutine was cancelled, at a point that it did not choose."""
+
+
 def describe(error: BaseException, is_stored: bool = False) -> str:
     """One line with the error and its causes. The root cause survives the limits on length."""
     parts: list[str] = []

@@ -23,7 +23,7 @@ from ._django import (
     close_stale_connections,
     fresh_async_connections,
 )
-from ._errors import AgentError, StoppedError, describe
+from ._errors import AgentError, StoppedError, TaskCancelledError, describe
 from ._hosts import at_exit
 from ._http import Http
 from ._leadership import Leadership, Run
@@ -33,6 +33,7 @@ _MIN_BACKOFF_SECONDS = 1.0
 _MAX_BACKOFF_SECONDS = 60.0
 _EXIT_SECONDS = 10.0
 _MAX_HUNG_ATTEMPTS = 3
+_SAW_STOP = {"Incumbent-Saw-Stop": "true"}
 _CURRENT: ContextVar[Supervisor | None] = ContextVar("incumbent", default=None)
 
 
@@ -303,8 +304,13 @@ class Supervisor:
                 )
             # It may have left work undone. If it has called `complete`, its commit decides.
             is_interrupted = leadership._stop_seen and not leadership._is_transactional
+            if is_interrupted:
+                candidacy.outcome_headers = _SAW_STOP
             return {} if is_interrupted else {"returned": True}
         except BaseException as error:  # noqa: BLE001 - sys.exit() would end only this thread
+            is_cancelled = isinstance(error, TaskCancelledError)
+            if isinstance(leadership, Run) and leadership._stop_seen and not is_cancelled:
+                candidacy.outcome_headers = _SAW_STOP
             outcome = failure(leadership, error)
             if outcome:
                 log(logging.ERROR, "the %s failed", task.label, exc_info=True)

@@ -96,7 +96,7 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
 
   private HttpPage stopped(ApiRequest request) {
     ApiRequest.Body body = request.body("token", "returned", "declined", "error");
-    WorkResult result = result(body);
+    WorkResult result = result(request, body);
     return withToken(request, body, (remote, token) -> remote.confirm(token, result));
   }
 
@@ -104,17 +104,17 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
     ApiRequest.Body body = request.body("stopped", "token", "returned", "declined", "error");
     boolean hasStopped = body.flag("stopped");
     Optional<Long> token = body.number("token", 1, MAX_TOKEN);
-    WorkResult result = result(body);
+    WorkResult result = result(request, body);
     if (!hasStopped && !result.equals(WorkResult.NONE)) {
       throw new IllegalArgumentException("returned, declined and error require stopped to be true");
     }
-    if (result.returned() && token.isEmpty()) {
+    if ((result.returned() || result.sawStop()) && token.isEmpty()) {
       throw body.missing("token");
     }
     return ok(candidacies.get(request.parameter()).call(it -> it.leave(hasStopped, token, result)));
   }
 
-  private static WorkResult result(ApiRequest.Body body) {
+  private static WorkResult result(ApiRequest request, ApiRequest.Body body) {
     Optional<String> error =
         body.text("error").map(it -> Secrets.mask(it.replaceAll("[\\p{Cc}\\p{Cs}]+", " ")));
     boolean returned = body.flag("returned");
@@ -123,7 +123,9 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
       throw new IllegalArgumentException(
           "returned, declined and error contradict each other: send only one of them");
     }
-    return new WorkResult(returned, declined, error);
+    // A header, because agents of 0.13.0 reject an unknown field.
+    boolean sawStop = request.header("Incumbent-Saw-Stop").filter("true"::equals).isPresent();
+    return new WorkResult(returned, declined, sawStop, error);
   }
 
   private CompletionStage<HttpPage> leader(ApiRequest request) {

@@ -73,7 +73,7 @@ record JobRequest(
             body.text("zone"),
             body.flag("adjustForDst"),
             body.choice("onUnknownOutcome", List.of(UnknownOutcome.values()))
-                .orElse(UnknownOutcome.RUN_AGAIN),
+                .orElse(UnknownOutcome.RUN_AGAIN_IF_SAFE),
             body.number("catchUp", 1, MAX_COUNT).map(Long::intValue),
             body.number("maxAttempts", 1, MAX_COUNT).map(Long::intValue),
             body.number("backoffMillis", 1, MAX_MILLIS).map(Duration::ofMillis),

@@ -50,10 +50,11 @@ final class RemoteCandidacy {
    *
    * @param returned whether a job's code, or one-off work, returned normally
    * @param declined whether the work is known not to have started
+   * @param sawStop whether a job's code ended because it had read its stop signal
    */
-  record WorkResult(boolean returned, boolean declined, Optional<String> error) {
-    static final WorkResult NONE = new WorkResult(false, false, Optional.empty());
-    static final WorkResult DECLINED = new WorkResult(false, true, Optional.empty());
+  record WorkResult(boolean returned, boolean declined, boolean sawStop, Optional<String> error) {
+    static final WorkResult NONE = new WorkResult(false, false, false, Optional.empty());
+    static final WorkResult DECLINED = new WorkResult(false, true, false, Optional.empty());
   }
 
   /**

@@ -73,6 +73,11 @@ final class WorkerTask implements RemoteTask {
   }
 
   @Override
+  public boolean hasStoppedAtSignal() {
+    return reserved.orElseThrow().work().getNow(WorkResult.NONE).sawStop();
+  }
+
+  @Override
   public void release() {
     if (!isCancelled) {
       cancel(false);

@@ -298,7 +298,7 @@ class RemoteCandidacyTest {
 
   @Test
   void aResultNeverCountsForALaterLeadership() {
-    WorkResult returned = new WorkResult(true, false, Optional.empty());
+    WorkResult returned = new WorkResult(true, false, false, Optional.empty());
     Grant first = lead(1);
     remote.confirm(1, returned);
     Grant second = lead(2);

@@ -1,13 +1,10 @@
 package dev.incumbent.jobs;
 
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.Observation;
-import dev.incumbent.fencing.internal.SecondConnections;
 import dev.incumbent.jobs.internal.runner.AttemptState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.util.function.BooleanSupplier;
 import org.jetbrains.annotations.ApiStatus;
 
 /**
@@ -63,7 +60,8 @@ public final class JobRun {
 
   /**
    * Ends the attempt early if the replica is shutting down, the run was cancelled, the timeout has
-   * passed or the leadership is ending. Call it between the steps of a long job.
+   * passed or the leadership is ending. Call it between the steps of a long job. By default, the
+   * run is then repeated from the top, so the job must skip the steps that it has committed (J-3).
    *
    * @throws InterruptedException in these cases; let it propagate
    */
@@ -78,12 +76,6 @@ public final class JobRun {
   @ApiStatus.Internal
   public boolean hasSeenStop() {
     return state.hasSeenStop();
-  }
-
-  /** For a framework, around the job's code in its transaction. See {@link SecondConnections}. */
-  @ApiStatus.Internal
-  public Observation watchSecondConnections(BooleanSupplier isInOwnTransaction) {
-    return state.watchSecondConnections(isInOwnTransaction);
   }
 
   /**

@@ -10,11 +10,11 @@ public enum RunState {
   RETRYING,
   SUCCEEDED,
   /**
-   * No attempt succeeded, and none is left, or the run was {@linkplain RunRecord#isCancelled
-   * cancelled}.
+   * No attempt succeeded, and none is left or safe, or the run was {@linkplain
+   * RunRecord#isCancelled cancelled}.
    */
   FAILED,
-  /** An attempt recorded no result, and the job chose {@link UnknownOutcome#SKIP}. */
+  /** An attempt was cut short, and is not repeated; see {@link UnknownOutcome}. */
   UNKNOWN,
   /** One or more instants were not started, by the job's policy for missed instants. */
   MISSED;

@@ -10,6 +10,7 @@ import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.spi.ForwardingLeadership;
 import dev.incumbent.testing.Await;
+import java.lang.ref.Reference;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
@@ -137,7 +138,7 @@ class H2JobsTest extends JobControlContract {
     "batch, INSERT INTO effect VALUES (1), FAILED",
     "propagated, INSERT INTO effect VALUES (1), FAILED",
     "maxAttempts, INSERT INTO effect VALUES (1), RETRYING",
-    "task, INSERT INTO effect VALUES (1), RETRYING",
+    "task, INSERT INTO effect VALUES (1), FAILED",
     "rollback, INSERT INTO effect VALUES (1), RETRYING",
     "savepoint, INSERT INTO effect VALUES (1), RETRYING",
     "commit, DELETE FROM effect WHERE what = 'none', RETRYING",
@@ -253,9 +254,145 @@ class H2JobsTest extends JobControlContract {
     assertThat(JobTester.run(jobs, "daily", day(0)).attempts()).isOne();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "nothing, UNKNOWN",
+    "one attempt, UNKNOWN",
+    "RUN_AGAIN, RETRYING",
+    "two attempts, RETRYING",
+    "backoff, RETRYING",
+    "throwIfStopping, RETRYING",
+    "throwIfStopping and SKIP, UNKNOWN",
+    "two attempts and SKIP, UNKNOWN",
+    "ignores its signal, UNKNOWN"
+  })
+  void j3_aShutdownRepeatsAJobWithoutATransactionOnlyIfThatIsSafe(String how, RunState state)
+      throws Exception {
+    JobDefinition job =
+        switch (how) {
+          case "one attempt" -> DEFAULTS.maxAttempts(1);
+          case "two attempts", "two attempts and SKIP" -> DEFAULTS.maxAttempts(2);
+          case "backoff" -> DEFAULTS.backoff(Duration.ofHours(1));
+          case "RUN_AGAIN" -> DEFAULTS.onUnknownOutcome(UnknownOutcome.RUN_AGAIN);
+          default -> DEFAULTS;
+        };
+    boolean cooperates = how.startsWith("throwIfStopping");
+    Jobs jobs =
+        replica("a", database(), it -> it.shutdownTimeout(Duration.ofMinutes(cooperates ? 1 : 0)));
+    CountDownLatch started = new CountDownLatch(1);
+    jobs.schedule(
+        how.endsWith("SKIP") ? job.onUnknownOutcome(UnknownOutcome.SKIP) : job,
+        run -> {
+          if (how.equals("ignores its signal")) {
+            handOver(run);
+            run.leadership().stopSignal().await();
+          }
+          started.countDown();
+          while (true) {
+            Thread.sleep(10);
+            if (cooperates) {
+              run.throwIfStopping();
+            }
+          }
+        });
+    jobs.runNow("daily");
+    Await.until(started);
+
+    jobs.close();
+
+    RunRecord run = jobs.history("daily", 1).getFirst();
+    assertThat(run.state()).isEqualTo(state);
+    assertThat(run.detail()).endsWith("stopped by a shutdown.");
+    assertThat(run.detail().contains("onUnknownOutcome")).isEqualTo(state == RunState.UNKNOWN);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 0, FAILED", "true, 1, FAILED", "true, 2, RETRYING", "false, 0, RETRYING"})
+  void j1_aShutdownDoesNotRepeatASeparateCommit(boolean commits, int maxAttempts, RunState state)
+      throws Exception {
+    Jobs jobs = replica("a");
+    CountDownLatch started = new CountDownLatch(1);
+    jobs.scheduleTransactional(
+        maxAttempts == 0 ? DEFAULTS : DEFAULTS.maxAttempts(maxAttempts),
+        (run, _) -> {
+          if (commits) {
+            write(jobs.dataSource(), "paid");
+          }
+          started.countDown();
+          Await.until(run.state()::isStopping);
+          run.throwIfStopping();
+        });
+    jobs.runNow("daily");
+    Await.until(started);
+
+    jobs.close();
+
+    assertThat(jobs.history("daily", 1).getFirst().state()).isEqualTo(state);
+  }
+
+  @Test
+  void j1_aLostLeaseRepeatsATransactionalJobDespiteASeparateCommit() throws Exception {
+    Jobs jobs = replica("a");
+    jobs.scheduleTransactional(
+        DEFAULTS,
+        (run, _) -> {
+          write(jobs.dataSource(), "audit");
+          if (run.attempt() == 1) {
+            signal(run, StopSignal.Cause.WITHDRAWN);
+            new CountDownLatch(1).await();
+          }
+        });
+
+    assertThat(JobTester.run(jobs, "daily", day(0)).attempts()).isEqualTo(2);
+    assertThat(effects()).containsExactly("audit", "audit");
+  }
+
+  @Test
+  void j1_aCommitWithoutTheCompletionIsNotRepeated() throws Exception {
+    Jobs jobs = replica("a");
+    jobs.scheduleWithOwnTransaction(DAILY, _ -> write(jobs.dataSource(), "paid"));
+    setClock(day(1));
+
+    assertThat(awaitRun(jobs, "daily", day(1), RunState.FAILED).detail()).contains("maxAttempts");
+    assertThat(effects()).containsExactly("paid");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "writes, FAILED, second connection",
+    "reads, RETRYING, planted",
+    "hangs, FAILED, can still commit"
+  })
+  void j1_theDecisionWaitsForATaskThatOutlivesTheAttempt(String task, RunState state, String detail)
+      throws Exception {
+    Jobs jobs = replica("a");
+    CompletableFuture<Runnable> queued = new CompletableFuture<>();
+    CompletableFuture<Thread> attempt = new CompletableFuture<>();
+    jobs.scheduleTransactional(
+        DEFAULTS.backoff(Duration.ofHours(1)),
+        (_, _) -> {
+          queued.complete(Lineage.carry(task.equals("writes") ? () -> writeLate(jobs) : () -> {}));
+          attempt.complete(Thread.currentThread());
+          throw new IllegalStateException("planted");
+        });
+    setClock(day(1));
+    Await.answer(attempt).join();
+    assertThat(jobs.history("daily", 1).getFirst().state()).isEqualTo(RunState.RUNNING);
+
+    if (!task.equals("hangs")) {
+      queued.join().run();
+    }
+
+    assertThat(awaitRun(jobs, "daily", day(1), state).detail()).contains(detail);
+    Reference.reachabilityFence(queued); // An unreachable task is not awaited.
+  }
+
   /** Sets the signal as a planned hand-over does, which waits for the attempt. */
   private static void handOver(JobRun run) {
-    ((FencedLeadership) ForwardingLeadership.unwrap(run.leadership()))
-        .signalStop(StopSignal.Cause.HANDOVER);
+    signal(run, StopSignal.Cause.HANDOVER);
+  }
+
+  private static void signal(JobRun run, StopSignal.Cause cause) {
+    ((FencedLeadership) ForwardingLeadership.unwrap(run.leadership())).signalStop(cause);
   }
 }

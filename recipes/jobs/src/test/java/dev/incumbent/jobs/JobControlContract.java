@@ -485,7 +485,7 @@ abstract class JobControlContract extends JobsContract {
       throws Exception {
     List<String> keys = new CopyOnWriteArrayList<>();
     Jobs jobs = replica("a");
-    jobs.schedule(DEFAULTS, run -> keys.add(run.idempotencyKey()));
+    jobs.schedule(DEFAULTS.maxAttempts(2), run -> keys.add(run.idempotencyKey()));
     JobTester.run(jobs, "daily", day(0));
 
     // As after a crash. 0.12.0 leaves a run's revision null.

@@ -14,6 +14,8 @@ import dev.incumbent.jobs.internal.polling.JobDispatcher.Upkeep;
 import dev.incumbent.jobs.internal.polling.JobLoad;
 import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.Commits;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.End;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -118,7 +120,10 @@ class JobDispatcherTest implements JobDispatcher.Host {
     Instant ahead = START.plus(JobPlanFixture.YEAR);
     JobRow row =
         plan.step(rows.get("retried"), ahead, new JobPlan.Leader("a", 1)).orElseThrow().row();
-    rows.put("retried", row.withLatest(plan.failed(row.latest().orElseThrow(), ahead, "")));
+    rows.put(
+        "retried",
+        row.withLatest(
+            plan.ended(row.latest().orElseThrow(), ahead, End.FAILED, Commits.NONE, "")));
     rows.compute(
         "requested", (_, it) -> JobPlan.requested(it, Optional.empty(), ahead).orElseThrow());
 
@@ -238,7 +243,8 @@ class JobDispatcherTest implements JobDispatcher.Host {
       job.hold = JobHold.STARTING;
       JobRow row =
           job.plan().step(rows.get(name), hour(1), new JobPlan.Leader("a", 1)).orElseThrow().row();
-      RunRecord failed = job.plan().failed(row.latest().orElseThrow(), hour(1), "");
+      RunRecord failed =
+          job.plan().ended(row.latest().orElseThrow(), hour(1), End.FAILED, Commits.NONE, "");
       rows.put(name, name.equals("running") ? row : row.withLatest(failed));
     }
     add("ahead", "0 1 * * * *").hold = JobHold.STARTING;

@@ -3,9 +3,9 @@ package dev.incumbent.jobs;
 import dev.incumbent.jobs.internal.JobHold;
 import dev.incumbent.jobs.internal.problems.JobRollback;
 import dev.incumbent.jobs.internal.schedule.JobCursor;
-import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobPlan.Step;
 import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.RepeatRule;
 import dev.incumbent.jobs.internal.schedule.Runs;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,7 +56,6 @@ final class JobInvariants {
   private final NavigableMap<Instant, Set<String>> intended = new TreeMap<>();
   private final Map<Instant, RunRecord> scheduledRuns = new HashMap<>();
   private final Set<Instant> completed = new HashSet<>();
-  private final Set<Long> runsWhoseCodeRan = new HashSet<>();
   private final List<Span> missed = new ArrayList<>();
 
   /** What the clock showed while it was behind: these instants came due, as far as a job knows. */
@@ -310,7 +309,7 @@ final class JobInvariants {
             .equals(Optional.of(run.number()).filter(_ -> isRetry)),
         "J-2: a run started while another was open, or an ended run started again");
     check(
-        run.attempts() - run.failures() <= JobPlan.MAX_INTERRUPTIONS,
+        run.attempts() - run.failures() <= RepeatRule.MAX_INTERRUPTIONS,
         "J-3: a run was repeated more than nine times");
     check(
         !before.paused() || run.isManual() || (isRetry && isRetryRequested),
@@ -349,19 +348,6 @@ final class JobInvariants {
     // What a long jump records as missed is owed again when the clock returns.
     Instant last = ends.getLast();
     missed.add(new Span(ends.getFirst(), skewAtRead.toDays() > 0 ? time : last));
-  }
-
-  void codeRuns(Instant time, RunRecord run, UnknownOutcome policy) {
-    note(time, "the code runs for " + describe(run));
-    check(
-        runsWhoseCodeRan.add(run.number()) || policy == UnknownOutcome.RUN_AGAIN,
-        "J-3: a job that skips unknown outcomes ran twice");
-  }
-
-  void checkRetry(boolean isAllowed, RunRecord run) {
-    check(
-        isAllowed || run.state() != RunState.RETRYING || run.failures() == 0,
-        "J-3: a failure is retried although the job has not asked for that");
   }
 
   void ended(Instant time, RunRecord run) {

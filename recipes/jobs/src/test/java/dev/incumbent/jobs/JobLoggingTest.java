@@ -310,8 +310,31 @@ class JobLoggingTest {
       jobs.schedule(JobDefinition.of("pay", "* * * * * *"), _ -> Integer.parseInt("x"));
 
       Await.until(() -> !lines("failed and is not retried").isEmpty());
-      assertThat(lines("failed and is not retried").getFirst()).contains("set its maxAttempts");
+      assertThat(lines("failed and is not retried").getFirst())
+          .contains("set its maxAttempts", "incumbent jobs run pay --for 20");
     }
+  }
+
+  @Test
+  void j3_aRunThatIsNotRepeatedNamesTheReasonTheSettingAndTheCommand() throws Exception {
+    CountDownLatch started = new CountDownLatch(1);
+    try (Jobs jobs = builder().shutdownTimeout(Duration.ZERO).build()) {
+      jobs.schedule(
+          JobDefinition.onRequest("pay"),
+          _ -> {
+            started.countDown();
+            new CountDownLatch(1).await();
+          });
+      jobs.runNow("pay", Instant.EPOCH);
+      Await.until(started);
+    }
+
+    assertThat(lines("has an unknown outcome").getFirst())
+        .contains(
+            "may have had effects",
+            "set onUnknownOutcome to RUN_AGAIN",
+            "stopped by a shutdown",
+            "incumbent jobs run pay --for 1970-01-01T00:00:00Z");
   }
 
   @Test

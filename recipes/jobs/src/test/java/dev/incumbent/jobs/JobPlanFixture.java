@@ -4,6 +4,8 @@ import dev.incumbent.jobs.internal.schedule.JobCodec;
 import dev.incumbent.jobs.internal.schedule.JobCursor;
 import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.Commits;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.End;
 import dev.incumbent.jobs.internal.schedule.Runs;
 import dev.incumbent.jobs.internal.schedule.ScheduleChanges;
 import java.time.Duration;
@@ -78,7 +80,7 @@ abstract class JobPlanFixture {
 
   RunRecord failAt(Instant time) {
     now = time;
-    RunRecord failed = plan.failed(start().orElseThrow(), now, "boom");
+    RunRecord failed = plan.ended(start().orElseThrow(), now, End.FAILED, Commits.NONE, "boom");
     row = row.withLatest(failed);
     return failed;
   }

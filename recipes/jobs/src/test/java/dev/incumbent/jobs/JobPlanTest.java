@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.jobs.internal.schedule.JobCodec;
 import dev.incumbent.jobs.internal.schedule.JobCursor;
 import dev.incumbent.jobs.internal.schedule.JobPlan;
+import dev.incumbent.jobs.internal.schedule.RepeatRule;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.Commits;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.End;
 import dev.incumbent.jobs.internal.schedule.Runs;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +51,7 @@ class JobPlanTest extends JobPlanFixture {
     now = hour(1);
     RunRecord run = start().orElseThrow();
     assertThat(mayLinger(HOURLY, Runs.succeeded(run, now))).isTrue();
-    assertThat(mayLinger(HOURLY, plan.failed(run, now, "boom"))).isFalse();
+    assertThat(mayLinger(HOURLY, plan.ended(run, now, End.FAILED, Commits.NONE, "boom"))).isFalse();
     assertThat(mayLinger(HOURLY, Runs.succeeded(run, hour(2).minusSeconds(5)))).isFalse();
     assertThat(mayLinger(cron("0 * * * * *"), Runs.succeeded(run, now))).isTrue();
     assertThat(mayLinger(cron("0,15,45 * * * * *"), Runs.succeeded(run, now))).isFalse();
@@ -138,7 +141,9 @@ class JobPlanTest extends JobPlanFixture {
     start();
     assertThat(missed).hasSize(1);
     assertThat(infoAt(now).failed()).as("while the next run is running").isTrue();
-    row = row.withLatest(plan.failed(row.latest().orElseThrow(), now, "boom"));
+    row =
+        row.withLatest(
+            plan.ended(row.latest().orElseThrow(), now, End.FAILED, Commits.NONE, "boom"));
     assertThat(infoAt(now).failed()).as("while the next run waits for its retry").isTrue();
 
     runAt(hour(3).plusSeconds(60));
@@ -219,7 +224,10 @@ class JobPlanTest extends JobPlanFixture {
   @Test
   void aTakeoverDuringAJumpDoesNotBlockTheJob() {
     now = hour(1);
-    row = row.withLatest(plan.interrupted(start().orElseThrow(), now.plus(YEAR), "crash"));
+    row =
+        row.withLatest(
+            plan.ended(
+                start().orElseThrow(), now.plus(YEAR), End.CUT_SHORT, Commits.NONE, "crash"));
 
     assertThat(runAt(hour(2))).containsExactly(hour(1), hour(2));
   }
@@ -301,7 +309,7 @@ class JobPlanTest extends JobPlanFixture {
   void j3_aCrashRepeatsTheRunWithoutUsingAnAttemptButNotForever() {
     deploy(HOURLY.maxAttempts(1));
     now = hour(1);
-    for (int attempt = 1; attempt <= JobPlan.MAX_INTERRUPTIONS; attempt++) {
+    for (int attempt = 1; attempt <= RepeatRule.MAX_INTERRUPTIONS; attempt++) {
       Optional<RunRecord> run = start();
       assertThat(run.isPresent()).as("starts immediately").isEqualTo(attempt <= 4);
       if (run.isEmpty()) {
@@ -485,7 +493,7 @@ class JobPlanTest extends JobPlanFixture {
     RunRecord run = start().orElseThrow();
     now = now.plusSeconds(1);
     request();
-    row = row.withLatest(plan.failed(run, now, "boom"));
+    row = row.withLatest(plan.ended(run, now, End.FAILED, Commits.NONE, "boom"));
 
     assertThat(runAt(now)).as("the backoff applies").isEmpty();
     assertThat(runAt(now.plusSeconds(60))).containsExactly(hour(1), hour(1).plusSeconds(1));

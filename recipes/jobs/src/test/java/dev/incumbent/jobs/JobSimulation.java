@@ -3,6 +3,7 @@ package dev.incumbent.jobs;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.jobs.JobInvariants.Coverage;
+import dev.incumbent.jobs.RepeatInvariants.Setting;
 import dev.incumbent.jobs.internal.JobHold;
 import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
@@ -42,6 +43,7 @@ final class JobSimulation {
 
   static final String JOB = "job";
   static final String URL = "jdbc:h2:mem:;QUERY_CACHE_SIZE=32";
+  static final String CLOCK = "CAST(COALESCE(@now, 0) AS BIGINT)";
   static final Instant START = Instant.parse("2027-01-01T00:00:30Z");
   private static final Instant HEALED = START.plus(Duration.ofHours(3));
   private static final Instant END = HEALED.plus(Duration.ofMinutes(90));
@@ -63,9 +65,7 @@ final class JobSimulation {
 
   final SplittableRandom random;
   final Connection connection;
-  final JobTable table =
-      new JobTable(
-          SqlDialect.H2, Optional.empty(), Optional.of("CAST(COALESCE(@now, 0) AS BIGINT)"));
+  final JobTable table = new JobTable(SqlDialect.H2, Optional.empty(), Optional.of(CLOCK));
   private final Queue<Event> events =
       new PriorityQueue<>(Comparator.comparing(Event::at).thenComparingLong(Event::order));
   final JobInvariants invariants = new JobInvariants();
@@ -91,8 +91,16 @@ final class JobSimulation {
 
   boolean hasRandomFaults;
   private final ClockFaults clockFaults;
-  final JobDefinition options;
-  final boolean retries;
+  private final JobDefinition options;
+  private final Setting setting;
+  final RepeatInvariants repeats;
+
+  /** For what attempts do, and which version a replica has. */
+  final SplittableRandom attempts;
+
+  /** If present, about half of the replicas lead with these classes of the last release. */
+  Optional<ClassLoader> release = Optional.empty();
+
   final boolean transactional;
   private JobDefinition newest;
   private Map<String, JobRow> rows = Map.of();
@@ -112,14 +120,19 @@ final class JobSimulation {
     hasRandomFaults = script.isEmpty();
     clockFaults = pick(List.of(ClockFaults.values()));
     transactional = random.nextBoolean();
-    retries = transactional || seed % 4 != 3;
+    attempts = new SplittableRandom(~seed);
     pollInterval = Duration.ofSeconds(pick(List.of(20, 45, 60)));
     skips = random.nextInt(3) > 0;
+    UnknownOutcome chosen =
+        transactional ? UnknownOutcome.RUN_AGAIN : pick(List.of(UnknownOutcome.values()));
+    // The defaults matter most, but the checks of retries need jobs that have many.
+    boolean hasDefaults = seed % 4 == 3;
+    UnknownOutcome policy = hasDefaults ? UnknownOutcome.RUN_AGAIN_IF_SAFE : chosen;
+    setting =
+        hasDefaults ? Setting.NONE : Setting.values()[attempts.nextInt(Setting.values().length)];
+    repeats = new RepeatInvariants(transactional, setting, policy);
     options =
-        JobDefinition.onRequest(JOB)
-            .onUnknownOutcome(
-                transactional ? UnknownOutcome.RUN_AGAIN : pick(List.of(UnknownOutcome.values())))
-            .catchUp(pick(List.of(1, 3, 1_000)));
+        JobDefinition.onRequest(JOB).onUnknownOutcome(policy).catchUp(pick(List.of(1, 3, 1_000)));
     newest = version(SCHEDULES.getFirst());
     secondaries = (int) Math.max(0, seed % 6 - 2);
   }
@@ -152,7 +165,7 @@ final class JobSimulation {
     }
   }
 
-  private Coverage run() throws SQLException {
+  Coverage run() throws SQLException {
     table.create(connection);
     invariants.deploying(newest, time);
     for (int i = 0; i < replicas.length; i++) {
@@ -195,10 +208,10 @@ final class JobSimulation {
   private JobDefinition version(String schedule, ZoneOffset zone) {
     JobDefinition job =
         (schedule.isEmpty() ? JobDefinition.onRequest(JOB) : JobDefinition.of(JOB, schedule, zone))
-            .onUnknownOutcome(options.options().onUnknownOutcome())
+            .onUnknownOutcome(options.options().repeats().onUnknownOutcome())
             .catchUp(options.options().catchUp())
             .timeout(Duration.ofMinutes(10));
-    job = job.forRunner(retries);
+    job = setting.applyTo(job).forRunner(transactional);
     return random.nextInt(5) == 0 ? job.skipAfter(Duration.ofMinutes(4)) : job;
   }
 

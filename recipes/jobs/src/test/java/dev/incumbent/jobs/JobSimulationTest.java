@@ -1,6 +1,7 @@
 package dev.incumbent.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.incumbent.jobs.JobInvariants.Coverage;
@@ -11,12 +12,16 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -40,6 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class JobSimulationTest {
   private static final Path SOURCES = Path.of("src/main/java/dev/incumbent/jobs");
   private static final int SEEDS = 300;
+  private static final int MIXED_SEEDS = 80;
   private static final int SEEDS_PER_DEFECT = 200;
 
   @Test
@@ -76,6 +82,41 @@ class JobSimulationTest {
     }
     assertThat(coverage.values()).allMatch(it -> it.ahead() > it.instants() / 10);
     assertThat(coverage.get(JobSimulation.PLAIN_SEEDS).percent()).isGreaterThanOrEqualTo(90);
+  }
+
+  @Test
+  @Tag("simulation")
+  void j1_j3_replicasOfTheLastReleaseShareTheTableAndStillRepeat(@TempDir Path classes)
+      throws Exception {
+    Set<String> seen = new TreeSet<>();
+    try (URLClassLoader release = ReleasedPlan.compile(classes)) {
+      for (long seed = 1; seed <= MIXED_SEEDS; seed++) {
+        try (Connection connection =
+            new org.h2.Driver().connect(JobSimulation.URL, new Properties())) {
+          JobSimulation world = new JobSimulation(seed, Optional.empty(), connection);
+          world.release = Optional.of(release);
+          Throwable violation = catchThrowable(world::run);
+          assertThat(violation).as("seed %s:%n%s", seed, world.invariants.trace()).isNull();
+          seen.addAll(world.repeats.seen);
+        }
+      }
+    }
+
+    assertThat(seen)
+        .contains(
+            "new plain crash UNKNOWN",
+            "old plain crash RETRYING",
+            "new plain CUT_SHORT UNKNOWN",
+            "old plain CUT_SHORT RETRYING",
+            "new plain STOPPED_AT_SIGNAL RETRYING",
+            "new plain NOT_STARTED RETRYING",
+            "new transactional crash RETRYING",
+            "new transactional FAILED RETRYING",
+            "new transactional CUT_SHORT FAILED")
+        .doesNotContain(
+            "new plain crash RETRYING",
+            "old plain crash UNKNOWN",
+            "old transactional CUT_SHORT FAILED");
   }
 
   private static Map<String, Coverage> simulate(long first, long last) throws SQLException {
@@ -158,19 +199,48 @@ class JobSimulationTest {
             "JobTable",
             "%1$stoken = ?\"\n          + \" AND %1$sattempts = ?",
             "0 < ? AND 0 < ?",
-            "J-2"),
+            "J-2"));
+  }
+
+  static Stream<Arguments> repeatDefects() {
+    String repeated = "repeats a lasting effect";
+    return Stream.of(
         arguments(
             "a job without a transaction is retried by default",
-            "JobDefinition",
-            "retriesByDefault || backoff.isPresent()",
-            "true",
-            "J-3"),
+            "RepeatRule",
+            "retries = transactional || backoff.isPresent()",
+            "retries = true",
+            repeated),
         arguments(
-            "an unknown outcome is never skipped",
-            "JobPlan",
-            "? Runs.ended(run, RunState.UNKNOWN, run.failures(), now, Optional.empty(), why)",
-            "? runAgain(run, now, why)",
-            "J-3"));
+            "a job without a transaction is repeated after a crash by default",
+            "RepeatRule",
+            "transactional || asksForRetries() || backoff.isPresent()",
+            "true",
+            repeated),
+        arguments(
+            "the stop signal overrules SKIP",
+            "RepeatRule",
+            "STOPPED_AT_SIGNAL -> skips ? skipped :",
+            "STOPPED_AT_SIGNAL ->",
+            repeated),
+        arguments(
+            "one attempt counts as asking for retries",
+            "RepeatRule",
+            "maxAttempts.orElse(1) > 1",
+            "maxAttempts.isPresent()",
+            repeated),
+        arguments(
+            "a separate commit is repeated",
+            "RepeatRule",
+            "RETRYING && !asksForRetries()",
+            "RETRYING && false",
+            repeated),
+        arguments(
+            "an attempt that did not start is dropped",
+            "RepeatRule",
+            "NOT_STARTED -> again(",
+            "NOT_STARTED -> cutShort(",
+            "is dropped"));
   }
 
   static Stream<Arguments> timingDefects() {
@@ -302,6 +372,7 @@ class JobSimulationTest {
     return Stream.of(
             scheduleDefects(),
             runDefects(),
+            repeatDefects(),
             timingDefects(),
             dispatchDefects(),
             controlDefects(),

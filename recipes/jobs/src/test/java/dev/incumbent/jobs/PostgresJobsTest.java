@@ -157,7 +157,7 @@ class PostgresJobsTest extends JobControlContract {
     for (String name : List.of("a", "b")) {
       replica(name)
           .schedule(
-              DAILY.onUnknownOutcome(policy),
+              DEFAULTS.onUnknownOutcome(policy),
               run -> {
                 sent.add(run.idempotencyKey());
                 if (run.attempt() == 1) {
@@ -169,7 +169,7 @@ class PostgresJobsTest extends JobControlContract {
     startFirstRun();
 
     Runnable wake = coordinator.pause("job/daily");
-    boolean skips = policy == UnknownOutcome.SKIP;
+    boolean skips = policy != UnknownOutcome.RUN_AGAIN;
     awaitRun(replica("observer"), "daily", day(1), skips ? RunState.UNKNOWN : RunState.SUCCEEDED);
     wake.run();
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.Commits;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.End;
 import dev.incumbent.jobs.internal.schedule.Runs;
 import dev.incumbent.jobs.internal.schedule.SecondaryDelay;
 import java.time.Duration;
@@ -89,7 +91,9 @@ class SecondaryDelayTest extends JobPlanFixture {
 
     request();
     RunRecord requested = start().orElseThrow();
-    row = row.withLatest(plan.interrupted(requested, now, "The lease was lost."));
+    row =
+        row.withLatest(
+            plan.ended(requested, now, End.CUT_SHORT, Commits.NONE, "The lease was lost."));
 
     assertThat(plan.dueAt(row, now)).contains(now);
   }
@@ -181,7 +185,11 @@ class SecondaryDelayTest extends JobPlanFixture {
         RunRecord run = state.latest().orElseThrow();
         time = time.plusMillis(random.nextInt(6_000));
         boolean fails = random.nextInt(3) == 0;
-        state = state.withLatest(fails ? plan.failed(run, time, "") : Runs.succeeded(run, time));
+        state =
+            state.withLatest(
+                fails
+                    ? plan.ended(run, time, End.FAILED, Commits.NONE, "")
+                    : Runs.succeeded(run, time));
       }
     }
     return history;

@@ -7,6 +7,8 @@ import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobPlan.Leader;
 import dev.incumbent.jobs.internal.schedule.JobPlan.Step;
 import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.Commits;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.End;
 import dev.incumbent.jobs.internal.schedule.Runs;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.sql.SQLException;
@@ -31,6 +33,7 @@ final class SimulatedCampaign implements JobCampaign {
   private final JobSimulation world;
   private final SimulatedReplica replica;
   private final JobPlan plan;
+  private final Optional<ReleasedPlan> released;
   private final Kind kind;
   private final Instant since;
   private Phase phase = Phase.WAITING;
@@ -45,6 +48,7 @@ final class SimulatedCampaign implements JobCampaign {
     this.kind = kind;
     this.dueNanos = dueNanos;
     plan = replica.plan();
+    released = replica.released;
     since = world.time;
     replica.next(this::enter);
   }
@@ -101,7 +105,12 @@ final class SimulatedCampaign implements JobCampaign {
     Reading reading = world.read();
     JobRow row = reading.rows().get(JobSimulation.JOB);
     boolean isClosed = replica.hold().isClosed(plan.answersRequest(row, reading.now()));
-    Optional<Step> step = isClosed ? Optional.empty() : plan.step(row, reading.now(), leader);
+    Optional<Step> step =
+        isClosed
+            ? Optional.empty()
+            : released.isPresent()
+                ? released.get().step(world.connection, reading.now(), leader)
+                : plan.step(row, reading.now(), leader);
     step.ifPresent(it -> world.invariants.steps(replica.hold(), row, it.row()));
     Duration skewAtRead = world.skew;
     Instant readAt = world.time;
@@ -114,7 +123,10 @@ final class SimulatedCampaign implements JobCampaign {
         return;
       }
       world.connection.setAutoCommit(false);
-      boolean written = world.table.write(world.forWriting(), row, step.get(), 3);
+      boolean written =
+          released.isPresent()
+              ? released.get().write(world.forWriting(), row, step.get(), 3)
+              : world.table.write(world.forWriting(), row, step.get(), 3);
       world.connection.setAutoCommit(true);
       if (written) {
         world.invariants.decided(readAt, world.time);
@@ -122,6 +134,9 @@ final class SimulatedCampaign implements JobCampaign {
             .ifPresent(it -> world.invariants.secondaryWrote(it.delay(), plan.job(), step.get()));
         world.invariants.checkRetryYield(plan.job(), step.get());
         world.invariants.wrote(world.time, skewAtRead, row, step.get());
+        if (row.isRunning()) {
+          world.repeats.tookOver(step.get().runs().getFirst(), released.isPresent());
+        }
       }
       if (world.oneIn(30)) {
         world.invariants.note(world.time, "the reply to the commit is lost");
@@ -135,22 +150,44 @@ final class SimulatedCampaign implements JobCampaign {
     });
   }
 
-  private void attempt(RunRecord run) {
-    world.invariants.codeRuns(world.time, run, world.options.options().onUnknownOutcome());
+  private void attempt(RunRecord run) throws SQLException {
+    if (world.isFaulty() && world.attempts.nextInt(20) == 0) {
+      replica.next(() -> end(run, run.startedAt(), Optional.of(End.NOT_STARTED), false));
+      return;
+    }
+    boolean commits = world.transactional && world.attempts.nextInt(6) == 0;
+    world.invariants.note(
+        world.time, "the code runs" + (commits ? ", and commits separately" : ""));
+    // A stalled runner can start after its takeover, which has already counted its effect.
+    if (world.read().rows().get(JobSimulation.JOB).latest().equals(Optional.of(run))) {
+      world.repeats.codeRuns(run, commits);
+    }
     Duration duration = world.oneIn(12) ? world.seconds(600) : world.seconds(10);
-    replica.later(duration, () -> replica.next(() -> end(run, run.startedAt().plus(duration))));
+    replica.later(
+        duration,
+        () -> replica.next(() -> end(run, run.startedAt().plus(duration), pickEnd(), commits)));
   }
 
-  private void end(RunRecord run, Instant now) throws SQLException {
+  /** Empty for a success. */
+  private Optional<End> pickEnd() {
+    return switch (world.isFaulty() ? world.random.nextInt(10) : -1) {
+      case 0, 1 -> Optional.of(End.FAILED);
+      case 2 -> Optional.of(End.TIMED_OUT);
+      case 3 -> Optional.of(world.attempts.nextBoolean() ? End.CUT_SHORT : End.STOPPED_AT_SIGNAL);
+      default -> Optional.empty();
+    };
+  }
+
+  private void end(RunRecord run, Instant now, Optional<End> end, boolean hasCommitted)
+      throws SQLException {
+    Commits commits = hasCommitted ? Commits.SEPARATE : Commits.NONE;
     RunRecord result =
-        switch (world.isFaulty() ? world.random.nextInt(10) : -1) {
-          case 0, 1 -> plan.failed(run, now, "It threw.");
-          case 2 -> plan.timedOut(run, now);
-          case 3 -> plan.interrupted(run, now, "It was stopped.");
-          default -> Runs.succeeded(run, now);
-        };
-    // The model of the fence rejects a stale result only until the takeover is in the world.table.
-    // From
+        end.map(it ->
+                released.isPresent()
+                    ? released.get().ended(run, now, it, hasCommitted)
+                    : plan.ended(run, now, it, commits, "It ended."))
+            .orElse(Runs.succeeded(run, now));
+    // The model of the fence rejects a stale result only until the takeover is in the table. From
     // then on, the statement itself must reject it.
     if (world.claimed != run.token()
         && world.read().rows().get(JobSimulation.JOB).latest().equals(Optional.of(run))) {
@@ -162,7 +199,7 @@ final class SimulatedCampaign implements JobCampaign {
             ? world.table.complete(world.forWriting(), run, result)
             : world.table.updateRun(world.forWriting(), run, result);
     if (written) {
-      world.invariants.checkRetry(world.retries, result);
+      end.ifPresent(it -> world.repeats.recorded(result, it, released.isPresent()));
       world.invariants.ended(world.time, result);
       if (result.state() == RunState.SUCCEEDED) {
         world.succeeded.add(result.scheduledFor());

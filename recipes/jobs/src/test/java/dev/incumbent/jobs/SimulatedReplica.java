@@ -28,6 +28,7 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
   private static final int SLOTS = 10;
 
   final int slot;
+  final Optional<ReleasedPlan> released;
   private final JobSimulation world;
   private final JobPlan plan;
   private final JobDispatcher dispatcher;
@@ -53,6 +54,11 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
     plan =
         new JobPlan(
             job, "replica " + slot, Optional.of(delay).filter(_ -> slot < world.secondaries));
+    released =
+        world
+            .release
+            .filter(_ -> world.attempts.nextBoolean())
+            .map(it -> new ReleasedPlan(it, plan));
     writeBack = new ScheduleWriteBack(job);
     Random random = new Random(world.random.nextLong());
     dispatcher =

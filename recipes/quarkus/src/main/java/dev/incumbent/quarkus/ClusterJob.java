@@ -23,8 +23,8 @@ import java.lang.annotation.Target;
  * <p>Here, if the replica crashes at 04:01, its invoices roll back and another replica repeats the
  * run. They commit at most once, because the same transaction marks the run as complete (<a
  * href="{@docRoot}/guarantees.html#J-1">J-1</a>). Any exception rolls back too, even a checked one.
- * The run then gets up to five attempts. A job without a transaction gets one, unless it sets
- * {@link #maxAttempts}.
+ * The run then gets up to five attempts, unless it has committed rows separately. A job without a
+ * transaction gets one, unless it sets {@link #maxAttempts}.
  *
  * <p>The method returns {@code void}, takes a {@link dev.incumbent.jobs.JobRun} or nothing, and is
  * not private or static. Each attempt has its own request context. Calling the method yourself is
@@ -78,9 +78,12 @@ public @interface ClusterJob {
   @Nonbinding
   String timeout() default "";
 
-  /** Whether a job without a transaction repeats a run that a crash has cut short. */
+  /**
+   * Whether a job without a transaction repeats a run that a crash or a shutdown has cut short.
+   * Default: only if the job says that repeating is safe.
+   */
   @Nonbinding
-  UnknownOutcome onUnknownOutcome() default UnknownOutcome.RUN_AGAIN;
+  UnknownOutcome onUnknownOutcome() default UnknownOutcome.RUN_AGAIN_IF_SAFE;
 
   /** For transactional jobs; see {@link JobDefinition#withoutFastFailover}. */
   @Nonbinding

@@ -167,11 +167,11 @@ class ClusterJobTest {
     "own connection in REQUIRED, FAILED",
     "other thread, FAILED",
     "REQUIRED, RETRYING",
-    "REQUIRES_NEW, RETRYING",
-    "NOT_SUPPORTED, RETRYING",
-    "other thread in REQUIRES_NEW, RETRYING"
+    "REQUIRES_NEW, FAILED",
+    "NOT_SUPPORTED, FAILED",
+    "other thread in REQUIRES_NEW, FAILED"
   })
-  void j1_onlyASeparateTransactionThatIsNotDeclaredEndsTheRetries(String how, RunState state) {
+  void j1_aSeparateTransactionEndsTheRetries(String how, RunState state) {
     try (Replica replica = start(List.of(Billing.class, Scheduling.class))) {
       Billing billing = replica.bean(Billing.class);
       Runnable write = () -> billing.write("x");

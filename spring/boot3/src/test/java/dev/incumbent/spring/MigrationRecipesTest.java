@@ -8,7 +8,6 @@ import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
-import dev.incumbent.jobs.UnknownOutcome;
 import dev.incumbent.testing.Await;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -140,8 +139,7 @@ class MigrationRecipesTest {
         for (var tenant : reports.cronByTenant().entrySet()) {
           String name = "report." + tenant.getKey();
           jobs.schedule(
-              JobDefinition.of(name, tenant.getValue()).onUnknownOutcome(UnknownOutcome.SKIP),
-              _ -> reports.send(tenant.getKey()));
+              JobDefinition.of(name, tenant.getValue()), _ -> reports.send(tenant.getKey()));
         }
       };
     }

@@ -10,7 +10,6 @@ import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.RunState;
-import dev.incumbent.jobs.UnknownOutcome;
 import dev.incumbent.spring.internal.IgnoredAnnotations;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -286,11 +285,7 @@ class MigrationTest {
   }
 
   static class Mail {
-    @ClusterJob(
-        name = "mail",
-        cron = "${mail.cron:0 0 8 29 2 *}",
-        maxAttempts = 1,
-        onUnknownOutcome = UnknownOutcome.SKIP)
+    @ClusterJob(name = "mail", cron = "${mail.cron:0 0 8 29 2 *}")
     public void run() {
       CurrentLeadership.find()
           .orElseThrow(() -> new IllegalStateException("no leadership"))

@@ -21,7 +21,8 @@ import java.lang.annotation.Target;
  * <p>Here, if the replica crashes at 04:01, its invoices roll back and another replica repeats the
  * run. They commit at most once, because the same transaction marks the run as complete (<a
  * href="{@docRoot}/guarantees.html#J-1">J-1</a>). Any exception rolls back too. The run then gets
- * up to five attempts. A job without a transaction gets one, unless it sets {@link #maxAttempts}.
+ * up to five attempts, unless it has committed rows separately. A job without a transaction gets
+ * one, unless it sets {@link #maxAttempts}.
  *
  * <p>The method belongs to a singleton bean, returns {@code void}, and takes a {@link
  * dev.incumbent.jobs.JobRun} or nothing. Calling it yourself is not a run; for that, inject {@link
@@ -86,8 +87,11 @@ public @interface ClusterJob {
   /** How long an attempt may take before it is interrupted and fails. Default: no limit. */
   String timeout() default "";
 
-  /** Whether a job without a transaction repeats a run that a crash has cut short. */
-  UnknownOutcome onUnknownOutcome() default UnknownOutcome.RUN_AGAIN;
+  /**
+   * Whether a job without a transaction repeats a run that a crash or a shutdown has cut short.
+   * Default: only if the job says that repeating is safe.
+   */
+  UnknownOutcome onUnknownOutcome() default UnknownOutcome.RUN_AGAIN_IF_SAFE;
 
   /** For transactional jobs; see {@link JobDefinition#withoutFastFailover}. */
   boolean fastFailover() default true;

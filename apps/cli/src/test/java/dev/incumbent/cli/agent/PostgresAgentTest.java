@@ -21,6 +21,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("postgresql")
@@ -91,7 +92,7 @@ final class PostgresAgentTest extends AgentDatabaseContract {
     String urgent = worker(own, "urgent", ",'cron':'* * * * * *','zone':'UTC','catchUp':40");
     assertThat(own.await(urgent, "leading").get("validMillis").getAsLong()).isLessThan(5_000);
 
-    awaitRow("urgent", "retrying 1 0 The worker");
+    awaitRow("urgent", "unknown 1 0");
     assertThat(row("urgent")).contains("lost its lease of 5 s", "event loop", "GIL");
     Await.until(() -> System.nanoTime() - startNanos > Duration.ofSeconds(6).toNanos());
     assertThat(own.get(patient).get("state").getAsString()).isEqualTo("leading");
@@ -308,11 +309,25 @@ final class PostgresAgentTest extends AgentDatabaseContract {
     assertThat(show("job/lost").get("holder").isJsonNull()).isTrue();
   }
 
-  @Test
-  void recordsAnInterruptedRunAsUnknownIfTheJobSkipsThose() {
-    String worker = worker(agent, "once", ",'onUnknownOutcome':'skip'");
-    agent.post(worker + "/stopped", token(run(agent, "once", worker), ""));
-    awaitRow("once", "unknown 1 0");
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          plain   | ""                              | false | unknown 1 0
+          again   | ,'onUnknownOutcome':'run-again' | false | retrying 1 0
+          retries | ,'maxAttempts':2                | false | retrying 1 0
+          signal  | ""                              | true  | retrying 1 0
+          once    | ,'onUnknownOutcome':'skip'      | true  | unknown 1 0
+          """)
+  void j3_repeatsAnInterruptedRunOnlyIfThatIsSafe(
+      String job, String options, boolean sawStop, String row) {
+    String worker = worker(agent, job, options);
+    String body = token(run(agent, job, worker), ",'stopped':true");
+    AgentProcess.ok(
+        agent.send("POST", worker + "/leave", body, "Incumbent-Saw-Stop", "" + sawStop).join());
+    awaitRow(job, row);
   }
 
   @Test

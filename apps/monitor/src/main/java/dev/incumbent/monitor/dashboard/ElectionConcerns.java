@@ -44,6 +44,8 @@ record ElectionConcerns(
     ElectionHealth election, Optional<JobSource> source, LeaseWaits waits, Instant now) {
   private static final int MAX_ERROR_LENGTH = 300;
   private static final String RUN_INSTANT = "Fix the cause, then run that instant";
+  private static final String RUN_UNKNOWN =
+      "Check its effects. If a repeat is safe, run that instant";
   private static final String TYPE = "\\w+\\.[\\w.$]+(?:Exception|Error)\\b";
 
   /** A job appends the root cause to its error, unless the wrapper's message quotes it. */
@@ -348,7 +350,7 @@ record ElectionConcerns(
       return jobs("A run is " + pending.get() + ". Wait for its result", "history");
     }
     boolean mayHaveRun = job.lastRun().filter(it -> it.state() == RunState.UNKNOWN).isPresent();
-    String advice = mayHaveRun ? "If it had no effect, run that instant" : RUN_INSTANT;
+    String advice = mayHaveRun ? RUN_UNKNOWN : RUN_INSTANT;
     return JobArguments.failedInstant(job)
         .map(it -> jobs(advice, "run", "--for", it.toString()))
         .orElseGet(
@@ -375,6 +377,8 @@ record ElectionConcerns(
       advice = "This instant succeeded in run " + other.get().number();
     } else if (other.isPresent() || job.runRequested()) {
       advice = "A run of this job is " + (other.isPresent() ? "active" : "requested");
+    } else if (run.state() == RunState.UNKNOWN) {
+      return jobs(RUN_UNKNOWN, "run", "--for", run.scheduledFor().toString());
     } else if (run.state() == RunState.FAILED && !run.isManual() && !run.isCancelled()) {
       return jobs(RUN_INSTANT, "run", "--for", run.scheduledFor().toString());
     }

@@ -235,6 +235,14 @@ class JobRulesTest {
         .startsWith("incumbent jobs history");
   }
 
+  @Test
+  void j3_anUnknownRunHasTheCommandThatRepeatsIt() {
+    RunRecord unknown = run(RunState.UNKNOWN, ofMinutes(9), 0);
+    assertThat(remedy(unknown, unknown))
+        .startsWith("incumbent jobs run invoices")
+        .contains("--for " + unknown.scheduledFor());
+  }
+
   private static String remedy(RunRecord listed, RunRecord latest) {
     List<JobInfo> table = List.of(job(HOURLY, ZERO, false, latest));
     var job = HealthReport.EMPTY.withJobs(table, Listing.NOW, _ -> true).getFirst();

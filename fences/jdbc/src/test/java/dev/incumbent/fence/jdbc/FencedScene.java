@@ -84,7 +84,7 @@ record FencedScene(
     Claim claim = new Claim(space, new FencingToken(token), grant, () -> Scene.PLENTY);
     dataSource.fence().claim(claim);
     AtomicInteger commits = new AtomicInteger();
-    var _ = SecondConnections.watch(grant, () -> true, commits::incrementAndGet);
+    var _ = SecondConnections.watch(grant, commits::incrementAndGet);
     return new Reported(new TestLeadership(Scene.writer(claim)), commits);
   }
 

@@ -112,16 +112,16 @@ class ClientScenariosTest {
   }
 
   @Test
-  void aPauseBeyondTheLeaseRepeatsTheRunAndIsReported() throws Exception {
+  void j3_aPauseBeyondTheLeaseLeavesAnUnknownRunAndIsReported() throws Exception {
     List<App> apps = shortLease.run(ALL, "pause", "wait");
     apps.forEach(it -> it.process.signal("STOP"));
     Thread.sleep(6_000);
     apps.forEach(it -> it.process.signal("CONT"));
     for (App app : apps) {
-      Await.until(app::log, () -> app.row(1).startsWith("running 2"));
+      Await.until(app::log, () -> app.row(1).startsWith("unknown 1"));
       app.finish();
-      String result = app.awaitResult(1);
-      assertThat(result).startsWith("succeeded");
+      String result = app.row(1);
+      assertThat(result).contains("onUnknownOutcome");
       if (LIBRARIES.contains(app.language)) {
         assertThat(result).contains("lost its lease", "event loop", "GIL");
         app.awaitLog("lost its lease");

@@ -28,6 +28,9 @@ public interface RemoteTask extends JobTask {
   /** Whether the attempt has ended, and its code is known not to have started. */
   boolean isDeclined();
 
+  /** Whether the attempt has ended, because its code read its stop signal (J-3). */
+  boolean hasStoppedAtSignal();
+
   /** Why the attempt has lost its lease, if it has, as a sentence for the history. */
   Optional<String> findLoss();
 

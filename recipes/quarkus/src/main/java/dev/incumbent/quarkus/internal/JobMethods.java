@@ -4,7 +4,6 @@ import static dev.incumbent.error.FailureCode.REJECTED;
 import static dev.incumbent.quarkus.internal.AnnotatedMethods.notRun;
 import static dev.incumbent.quarkus.internal.QuarkusSettings.require;
 
-import dev.incumbent.election.Observation;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobRun;
@@ -174,11 +173,7 @@ final class JobMethods {
       TransactionSynchronizationRegistry transaction = transactions.get();
       boolean isComplete = false;
       try {
-        // On this thread, every connection joins the transaction unless that is suspended.
-        Observation watch = job.run().watchSecondConnections(() -> false);
-        try (watch) {
-          call.proceed();
-        }
+        call.proceed();
         if (transaction.getTransactionStatus() == Status.STATUS_ACTIVE
             && !job.run().hasSeenStop()) {
           complete(job);

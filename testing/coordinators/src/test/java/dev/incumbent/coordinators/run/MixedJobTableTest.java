@@ -79,7 +79,7 @@ final class MixedJobTableTest {
               "INSERT INTO effect VALUES ('" + run.job() + "', " + run.scheduledFor().toEpochMilli() + ")");
           jobs.scheduleTransactional(JobDefinition.of("tick", "*/2 * %2$s * * *").catchUp(999), write);
           jobs.scheduleTransactional(JobDefinition.of("later", "*/2 * %3$s * * *"), write);
-          jobs.schedule(JobDefinition.onRequest("pay"), run -> {
+          jobs.schedule(JobDefinition.onRequest("pay").maxAttempts(2), run -> {
             Files.writeString(Path.of("key" + run.attempt()), run.idempotencyKey());
             Thread.sleep(run.attempt() == 1 ? Long.MAX_VALUE : 0);
           });

@@ -2,7 +2,6 @@ package dev.incumbent.jobs.internal.runner;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.Observation;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.internal.WatchedLeadership;
 import dev.incumbent.election.internal.lineage.LeadershipFrame;
@@ -11,7 +10,6 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
-import dev.incumbent.fencing.internal.SecondConnections;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.schedule.Runs;
 import dev.incumbent.jobs.internal.table.JobTableAccess;
@@ -36,7 +34,6 @@ public final class AttemptState {
   private final long startNanos = System.nanoTime();
   private volatile boolean cancelled;
   private volatile boolean hasThrownStop;
-  private volatile boolean hasCommittedElsewhere;
   private volatile Optional<RunRecord> completion = Optional.empty();
   private volatile Optional<RunRecord> committed = Optional.empty();
 
@@ -73,13 +70,8 @@ public final class AttemptState {
     return hasThrownStop || leadership.hasSeenStop();
   }
 
-  public Observation watchSecondConnections(BooleanSupplier isInOwnTransaction) {
-    return SecondConnections.watch(
-        leadership.grant(), isInOwnTransaction, () -> hasCommittedElsewhere = true);
-  }
-
-  boolean hasCommittedElsewhere() {
-    return hasCommittedElsewhere;
+  boolean hasThrownStop() {
+    return hasThrownStop;
   }
 
   /** The stop signal, for reads that are not the job's. */
@@ -124,6 +116,10 @@ public final class AttemptState {
     } catch (Exception e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  boolean hasWrittenCompletion() {
+    return completion.isPresent();
   }
 
   /** Only after a commit that directly followed {@link #complete}, and that was confirmed. */

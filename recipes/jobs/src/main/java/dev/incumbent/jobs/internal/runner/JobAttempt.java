@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,11 @@ final class JobAttempt {
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable Throwable error;
 
+  /** Taken by the code as it starts, or else by {@link #preventStart}. */
+  private final AtomicBoolean isStartDecided = new AtomicBoolean();
+
+  private volatile boolean hasStoppedAtSignal;
+
   JobAttempt(AttemptState run, JobTask task, @Nullable ClassLoader classLoader) {
     this.run = run;
     thread = Daemon.thread("incumbent-job-" + run.record().job(), () -> execute(task));
@@ -52,7 +58,9 @@ final class JobAttempt {
 
   private void execute(JobTask task) {
     // After a shortage of threads, this one can start late, and before the signal's callback.
-    if (run.peekSignal().cause().filter(JobAttempt::endsAttempt).isPresent()) {
+    if (run.peekSignal().cause().filter(JobAttempt::endsAttempt).isPresent()
+        || ending.isDone()
+        || isStartDecided.getAndSet(true)) {
       end(Ending.STOPPED);
       return;
     }
@@ -62,10 +70,13 @@ final class JobAttempt {
               run.leadership(),
               () -> {
                 task.run(new JobRun(run));
-                return run.hasSeenStop() ? Ending.RETURNED_EARLY : Ending.RETURNED;
+                hasStoppedAtSignal = run.hasSeenStop();
+                return hasStoppedAtSignal ? Ending.RETURNED_EARLY : Ending.RETURNED;
               }));
     } catch (Throwable t) {
       error = t;
+      // Once the attempt is given up, any other exception can be the interrupt's, in mid-step.
+      hasStoppedAtSignal = run.hasThrownStop() || (run.hasSeenStop() && !ending.isDone());
       end(run.isStopping() ? Ending.STOPPED : Ending.THREW);
     }
   }
@@ -134,6 +145,18 @@ final class JobAttempt {
 
   void stop() {
     end(Ending.STOPPED);
+  }
+
+  /**
+   * Returns whether the code has not started. It then never will. Call it once, after the ending.
+   */
+  boolean preventStart() {
+    return !isStartDecided.getAndSet(true);
+  }
+
+  /** Whether the code has ended because it learned that it must stop. */
+  boolean hasStoppedAtSignal() {
+    return hasStoppedAtSignal;
   }
 
   boolean isOf(RunRecord stored) {

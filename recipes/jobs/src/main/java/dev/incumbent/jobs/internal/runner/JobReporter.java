@@ -1,11 +1,11 @@
 package dev.incumbent.jobs.internal.runner;
 
-import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobListener;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.JobSettings;
 import dev.incumbent.jobs.internal.ShutdownSafeLog;
 import dev.incumbent.jobs.internal.schedule.JobPlan;
+import dev.incumbent.jobs.internal.schedule.RepeatRule;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import dev.incumbent.spi.Secrets;
 import dev.incumbent.spi.internal.Causes;
@@ -100,24 +100,31 @@ public final class JobReporter {
         if (run.isCancelled()) {
           log.log(Level.WARNING, which + " was cancelled, and its attempt has ended.", null);
         } else {
-          JobDefinition job = plan.job();
+          RepeatRule rule = plan.repeats();
           boolean isDefault =
-              !job.options().setsMaxAttempts()
-                  && job.options().maxAttempts() == 1
-                  && !run.isManual();
+              rule.maxAttempts().isEmpty() && rule.maxFailures() == 1 && !run.isManual();
           String remedy = isDefault ? " (if the job is safe to repeat, set its maxAttempts)" : "";
           log.log(
-              Level.ERROR, which + " failed and is not retried: " + run.detail() + remedy, error);
+              Level.ERROR,
+              which + " failed and is not retried: " + run.detail() + remedy + command(run),
+              error);
         }
       }
       case UNKNOWN ->
           log.log(
-              Level.ERROR, which + " has an unknown outcome and is skipped: " + run.detail(), null);
+              Level.ERROR,
+              which + " has an unknown outcome: " + run.detail() + command(run),
+              error);
       case MISSED -> log.log(Level.WARNING, describeMissed(run), null);
       case RUNNING -> throw new IllegalArgumentException("The run has not ended.");
     }
     reported = Optional.of(run);
     listener.recorded(run, error);
+  }
+
+  private static String command(RunRecord run) {
+    return " (to repeat this run: incumbent jobs run %s --for %s)"
+        .formatted(run.job(), run.scheduledFor());
   }
 
   private String describeMissed(RunRecord run) {

@@ -15,20 +15,20 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Stores how an attempt ended, unless the job's own transaction has. It blocks, and has no state.
- *
- * @param mayRetry asked after each failed write
  */
-public record JobResultWriter(
-    String job, JobSettings settings, RemoteWorker worker, BooleanSupplier mayRetry) {
-  /** How often the result of a job that is not transactional is written, a second apart. */
+public record JobResultWriter(String job, JobSettings settings, RemoteWorker worker) {
+  /** How often a result is written at most, a second apart. */
   private static final int RESULT_WRITES = 30;
 
   /**
    * Writes the result if the run is still running, and returns what the table then has. This also
    * settles a commit whose outcome is unknown: the update waits for that transaction, and changes
    * nothing if it committed. A run that an operator has cancelled is failed already.
+   *
+   * @param mayRetry asked after each failed write
    */
-  public RunRecord store(RunRecord started, RunRecord result, Leadership leadership)
+  public RunRecord store(
+      RunRecord started, RunRecord result, Leadership leadership, BooleanSupplier mayRetry)
       throws SQLException, InterruptedException {
     TableWork<Optional<RunRecord>> read =
         (table, connection) -> table.findRun(connection, job, result.number());

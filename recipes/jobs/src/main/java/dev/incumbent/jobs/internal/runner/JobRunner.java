@@ -5,10 +5,10 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.election.internal.LockNames;
+import dev.incumbent.election.internal.WatchedLeadership;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.Fence;
-import dev.incumbent.fencing.internal.EarlyEnds;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobListener;
 import dev.incumbent.jobs.JobRun;
@@ -19,6 +19,8 @@ import dev.incumbent.jobs.UnknownOutcome;
 import dev.incumbent.jobs.internal.JobSettings;
 import dev.incumbent.jobs.internal.runner.JobAttempt.Ending;
 import dev.incumbent.jobs.internal.schedule.JobPlan;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.Commits;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.End;
 import dev.incumbent.jobs.internal.schedule.Runs;
 import dev.incumbent.jobs.internal.schedule.SecondaryDelay;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
@@ -95,7 +97,7 @@ public final class JobRunner {
       JobSettings settings,
       JobListener listener,
       @Nullable JobRunner earlier) {
-    if (transactional && job.options().onUnknownOutcome() == UnknownOutcome.SKIP) {
+    if (transactional && job.options().repeats().onUnknownOutcome() == UnknownOutcome.SKIP) {
       throw new IllegalArgumentException(
           "Job '%s' is transactional, so its outcome is never unknown. Remove onUnknownOutcome(SKIP)."
               .formatted(job.name()));
@@ -113,9 +115,7 @@ public final class JobRunner {
     this.settings = settings;
     this.listener = listener;
     this.reporter = new JobReporter(plan, settings, listener);
-    // A transactional job can be repeated safely, and the next claim ends its open session.
-    this.results =
-        new JobResultWriter(job.name(), settings, worker, () -> !transactional && !cancelled);
+    this.results = new JobResultWriter(job.name(), settings, worker);
     this.campaign = campaign(job, transactional, settings).build();
     this.campaignIfVacant = campaign(job, transactional, settings).onlyIfVacant().build();
   }
@@ -258,7 +258,7 @@ public final class JobRunner {
 
   private void runIfDue(Leadership leadership) throws SQLException, InterruptedException {
     for (int i = 0; i < MAX_STEPS && !shuttingDown && !retired; i++) {
-      Optional<List<RunRecord>> written = new JobStepWriter(plan, settings, leadership).write();
+      Optional<List<RunRecord>> written = step(new JobStepWriter(plan, settings, leadership));
       if (written.isEmpty()) {
         return;
       }
@@ -271,6 +271,20 @@ public final class JobRunner {
         }
         reporter.report(run, null);
       }
+    }
+  }
+
+  /** A start that has failed can still be recorded, and would then look like a crash (J-3). */
+  private Optional<List<RunRecord>> step(JobStepWriter writer) throws SQLException {
+    try {
+      return writer.write();
+    } catch (SQLException | IncumbentException e) {
+      try {
+        writer.retractStart().ifPresent(it -> reporter.report(it, e));
+      } catch (SQLException | IncumbentException second) {
+        e.addSuppressed(second);
+      }
+      throw e;
     }
   }
 
@@ -291,31 +305,37 @@ public final class JobRunner {
     }
     worker.start(new JobRun(run), run.record(), transactional, settings.database().schema());
     Ending ending;
-    boolean hasEndedEarly;
-    EarlyEnds.watch(run.leadership().grant());
-    try {
+    Cause cause;
+    Commits found;
+    boolean mayHaveSucceeded;
+    try (var commits =
+        new AttemptCommits(WatchedLeadership.unwatched(run.leadership()), transactional)) {
       ending = attempt.run(plan.job().options().timeout());
-    } finally {
-      hasEndedEarly = EarlyEnds.stopWatching(run.leadership().grant());
+      worker.cancel(ending == Ending.TIMED_OUT);
+      current = Optional.empty();
+      if (attempt.isAlive()) {
+        hung.add(attempt);
+        reporter.leftBehind(run);
+      }
+      cause = explain(run.record().runner(), attempt, ending);
+      // A success must not wait for its tasks. Only the table knows whether it has committed.
+      mayHaveSucceeded = run.hasWrittenCompletion() && attempt.error() == null;
+      found =
+          commits.find(dependsOnCommits(run, cause.end()), () -> !cancelled && !mayHaveSucceeded);
     }
-    worker.cancel(ending == Ending.TIMED_OUT);
-    current = Optional.empty();
-    if (attempt.isAlive()) {
-      hung.add(attempt);
-      reporter.leftBehind(run);
-    }
-    RunRecord result = result(run, ending, attempt.error());
-    if (hasEndedEarly) {
-      result = JobPlan.endedEarly(run.record(), result, run.now());
-    } else if (run.hasCommittedElsewhere()) {
-      result = plan.committedElsewhere(run.record(), result, run.now());
-    }
+    RunRecord result =
+        ending == Ending.RETURNED && !transactional
+            ? Runs.succeeded(run.record(), run.now())
+            : plan.ended(run.record(), run.now(), cause.end(), found, cause.why());
+    // What has rolled back can be left to the next leader, whose claim also ends an open session.
+    boolean mustRecord = !transactional || (found != Commits.NONE && !mayHaveSucceeded);
     try {
       Optional<RunRecord> committed = run.findCommitted();
       RunRecord stored =
           committed.isPresent()
               ? committed.get()
-              : results.store(run.record(), result, run.leadership());
+              : results.store(
+                  run.record(), result, run.leadership(), () -> mustRecord && !cancelled);
       if (isFinal(stored, ending)) {
         Lineage.detach(run.leadership());
       }
@@ -334,28 +354,35 @@ public final class JobRunner {
             && (ending == Ending.THREW || ending == Ending.RETURNED));
   }
 
-  /** What to record, unless the job's own transaction has recorded a success. */
-  private RunRecord result(AttemptState run, Ending ending, @Nullable Throwable error) {
-    RunRecord started = run.record();
-    Instant now = run.now();
-    if (ending != Ending.TIMED_OUT && worker.isDeclined()) {
-      String why = "The worker on " + started.runner() + " did not start the attempt.";
-      return plan.runAgain(started, now, why);
+  private boolean dependsOnCommits(AttemptState run, End end) {
+    return transactional
+        && !plan.repeats().asksForRetries()
+        && plan.ended(run.record(), run.now(), end, Commits.NONE, "").state() == RunState.RETRYING;
+  }
+
+  /** Why an attempt has not succeeded, if it has not. */
+  private record Cause(End end, String why) {}
+
+  private Cause explain(String runner, JobAttempt attempt, Ending ending) {
+    if (ending != Ending.TIMED_OUT && worker.hasNotStarted(attempt)) {
+      return new Cause(End.NOT_STARTED, "The attempt on " + runner + " did not start.");
     }
+    End stop = worker.hasStoppedAtSignal(attempt) ? End.STOPPED_AT_SIGNAL : End.CUT_SHORT;
     return switch (ending) {
       case RETURNED ->
-          transactional
-              ? plan.failed(started, now, "The job returned, but its transaction did not commit.")
-              : Runs.succeeded(started, now);
+          new Cause(End.FAILED, "The job returned, but its transaction did not commit.");
       case THREW ->
-          RemoteWorker.isInterruption(error)
-              ? plan.interrupted(started, now, JobReporter.describe(error))
-              : plan.failed(started, now, JobReporter.describe(error));
-      case TIMED_OUT -> plan.timedOut(started, now);
+          new Cause(
+              RemoteWorker.isInterruption(attempt.error()) ? stop : End.FAILED,
+              JobReporter.describe(attempt.error()));
+      case TIMED_OUT -> {
+        Duration timeout = plan.job().options().timeout().orElseThrow();
+        yield new Cause(End.TIMED_OUT, "The attempt exceeded its timeout of " + timeout + ".");
+      }
       case STOPPED, RETURNED_EARLY -> {
-        String cause = shuttingDown ? "a shutdown" : "the end of its leadership";
-        String why = "The attempt on " + started.runner() + " was stopped by " + cause + ".";
-        yield plan.interrupted(started, now, worker.findLoss().orElse(why));
+        String by = shuttingDown ? "a shutdown" : "the end of its leadership";
+        String why = "The attempt on " + runner + " was stopped by " + by + ".";
+        yield new Cause(stop, worker.findLoss().orElse(why));
       }
     };
   }

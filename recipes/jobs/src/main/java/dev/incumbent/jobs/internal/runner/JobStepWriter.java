@@ -9,6 +9,8 @@ import dev.incumbent.jobs.internal.JobSettings;
 import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobPlan.Step;
 import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.Commits;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.End;
 import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import dev.incumbent.jobs.internal.table.JobTable.StartOutcome;
@@ -22,9 +24,20 @@ import java.util.Optional;
  * Reads a job's row as its leader, and commits the next step under the fence. On PostgreSQL and
  * MariaDB, the start of a new run takes two round trips, and finding nothing to do takes one.
  */
-public record JobStepWriter(JobPlan plan, JobSettings settings, Leadership leader) {
+final class JobStepWriter {
+  private final JobPlan plan;
+  private final JobSettings settings;
+  private final Leadership leader;
+  private boolean mayHaveStarted;
+
+  JobStepWriter(JobPlan plan, JobSettings settings, Leadership leader) {
+    this.plan = plan;
+    this.settings = settings;
+    this.leader = leader;
+  }
+
   /** Returns the runs that it wrote: none after a conflict, and empty if nothing is due. */
-  public Optional<List<RunRecord>> write() throws SQLException {
+  Optional<List<RunRecord>> write() throws SQLException {
     Optional<String> lock = ((SqlFence) settings.database().fence()).findLockQuery();
     if (lock.isPresent()) {
       // The claim has ended every earlier writer (S-4), so this read needs no lock.
@@ -37,13 +50,46 @@ public record JobStepWriter(JobPlan plan, JobSettings settings, Leadership leade
     return settings.access().transaction(settings.database(), this::writeInTransaction);
   }
 
+  /**
+   * After a failed {@link #write}: if it has recorded a start, records that the code did not run.
+   */
+  Optional<RunRecord> retractStart() throws SQLException {
+    if (!mayHaveStarted || plan.repeats().repeatsCutShort()) {
+      return Optional.empty();
+    }
+    return settings
+        .access()
+        .transaction(
+            settings.database(),
+            (table, connection) -> {
+              Reading reading = table.read(connection, plan.job().name());
+              RunRecord run =
+                  reading
+                      .row(plan.job().name())
+                      .filter(JobRow::isRunning)
+                      .flatMap(JobRow::latest)
+                      .orElse(null);
+              if (run == null || run.token() != leader.token().value()) {
+                return Optional.empty();
+              }
+              String why = "The attempt on " + run.runner() + " did not start.";
+              RunRecord result = plan.ended(run, reading.now(), End.NOT_STARTED, Commits.NONE, why);
+              return table.updateRun(connection, run, result)
+                  ? Optional.of(result)
+                  : Optional.empty();
+            });
+  }
+
   private Optional<Step> decide(Reading reading) {
     JobPlan.Leader self = new JobPlan.Leader(leader.candidate().value(), leader.token().value());
     JobHold hold = settings.hold(plan.job().name());
-    return reading
-        .row(plan.job().name())
-        .filter(it -> !hold.isClosed(plan.answersRequest(it, reading.now())))
-        .flatMap(it -> plan.step(it, reading.now(), self));
+    Optional<Step> step =
+        reading
+            .row(plan.job().name())
+            .filter(it -> !hold.isClosed(plan.answersRequest(it, reading.now())))
+            .flatMap(it -> plan.step(it, reading.now(), self));
+    mayHaveStarted |= step.filter(it -> it.row().isRunning()).isPresent();
+    return step;
   }
 
   private static boolean isNewRun(Step step) {

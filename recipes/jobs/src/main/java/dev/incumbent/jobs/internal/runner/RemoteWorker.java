@@ -39,8 +39,13 @@ public record RemoteWorker(Optional<RemoteTask> task) {
     task.ifPresent(it -> it.cancel(timedOut));
   }
 
-  public boolean isDeclined() {
-    return task.isPresent() && task.get().isDeclined();
+  /** A worker gets its attempt before the local thread starts, which only waits for it. */
+  boolean hasNotStarted(JobAttempt attempt) {
+    return task.map(RemoteTask::isDeclined).orElseGet(attempt::preventStart);
+  }
+
+  boolean hasStoppedAtSignal(JobAttempt attempt) {
+    return task.map(RemoteTask::hasStoppedAtSignal).orElseGet(attempt::hasStoppedAtSignal);
   }
 
   public static boolean isInterruption(@Nullable Throwable error) {

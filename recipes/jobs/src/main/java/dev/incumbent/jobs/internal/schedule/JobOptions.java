@@ -1,7 +1,6 @@
 package dev.incumbent.jobs.internal.schedule;
 
 import dev.incumbent.fencing.Fence;
-import dev.incumbent.jobs.UnknownOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -12,10 +11,7 @@ public record JobOptions(
     boolean takesStoredZone,
     int catchUp,
     Optional<Duration> skipAfter,
-    boolean setsMaxAttempts,
-    int maxAttempts,
-    Duration backoff,
-    UnknownOutcome onUnknownOutcome,
+    RepeatRule repeats,
     Optional<Duration> timeout,
     boolean fastFailover,
     List<Fence> fences) {

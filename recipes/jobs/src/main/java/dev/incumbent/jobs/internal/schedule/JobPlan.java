@@ -5,8 +5,10 @@ import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
-import dev.incumbent.jobs.UnknownOutcome;
 import dev.incumbent.jobs.internal.schedule.JobRow.Request;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.Commits;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.End;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,14 +26,6 @@ import java.util.stream.Stream;
  * @param secondary present on a secondary replica
  */
 public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay> secondary) {
-  /** Bounds a run that kills its process. */
-  public static final int MAX_INTERRUPTIONS = 10;
-
-  /** After this many interruptions of one run, further ones are followed by the backoff. */
-  private static final int IMMEDIATE_TAKEOVERS = 3;
-
-  private static final Duration MAX_BACKOFF = Duration.ofHours(1);
-
   /** Longer than a secondary's delay and its election. */
   public static final Duration RETRY_YIELD = Duration.ofSeconds(3);
 
@@ -167,8 +161,8 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
     Duration attempt =
         Duration.between(run.startedAt(), run.finishedAt().orElseThrow()).plus(RETRY_YIELD);
     Instant end = run.retryAt().orElseThrow().plus(attempt);
-    for (int failures = run.failures() + 1; failures < job.options().maxAttempts(); failures++) {
-      end = end.plus(minBackoff(failures).multipliedBy(5).dividedBy(4)).plus(attempt);
+    for (int failures = run.failures() + 1; failures < repeats().maxFailures(); failures++) {
+      end = end.plus(repeats().delayAfter(failures).multipliedBy(5).dividedBy(4)).plus(attempt);
     }
     Optional<Instant> next = nextInstant(row, now);
     return next.isEmpty() || toleratesDelay(next.get(), Duration.between(next.get(), end));
@@ -271,7 +265,7 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
       if (row.isRunning()) {
         // The fence is claimed, so that attempt can no longer commit (J-2).
         String why = "The attempt on " + run.runner() + " ended without recording a result.";
-        return Optional.of(append(row, List.of(interrupted(run, now, why))));
+        return Optional.of(append(row, List.of(ended(run, now, End.CUT_SHORT, Commits.NONE, why))));
       }
       JobRow answered = requestsRetry(row) ? row.withRequest(Optional.empty()) : row;
       return Optional.of(
@@ -387,85 +381,28 @@ public record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay
     return new Step(row.withLatest(runs.getLast()), List.copyOf(runs));
   }
 
-  /** The run after an attempt that exceeded its timeout, and may still have its effect. */
-  public RunRecord timedOut(RunRecord run, Instant now) {
-    String why =
-        "The attempt exceeded its timeout of " + job.options().timeout().orElseThrow() + ".";
-    return job.options().onUnknownOutcome() == UnknownOutcome.SKIP
-        ? interrupted(run, now, why)
-        : failed(run, now, why);
-  }
-
-  /** The run after an attempt that failed. A requested run is not retried. */
-  public RunRecord failed(RunRecord run, Instant now, String why) {
-    int failures = run.failures() + 1;
-    return run.isManual() || failures >= job.options().maxAttempts()
-        ? Runs.ended(run, RunState.FAILED, failures, now, Optional.empty(), why)
-        : Runs.ended(
-            run,
-            RunState.RETRYING,
-            failures,
-            now,
-            Optional.of(now.plus(backoff(run, failures))),
-            why);
-  }
-
-  /** Replaces the result of an attempt that failed after its transaction had committed unfenced. */
-  public static RunRecord endedEarly(RunRecord run, RunRecord result, Instant now) {
-    String why =
-        "The run is not retried, because a transaction ended before its commit and may have committed, as in a procedure. Check its effects. ";
-    return result.state() == RunState.RETRYING || result.state() == RunState.FAILED
-        ? Runs.ended(
-            run, RunState.FAILED, run.failures() + 1, now, Optional.empty(), why + result.detail())
-        : result;
-  }
-
-  /** Replaces a retry that would repeat what a second connection has committed (J-1). */
-  public RunRecord committedElsewhere(RunRecord run, RunRecord result, Instant now) {
-    String why =
-        "The attempt committed changes on a second connection, outside the job's transaction, so a retry would repeat them. Write in the job's transaction, or set maxAttempts if they are safe to repeat. ";
-    boolean isRetried = result.state() == RunState.RETRYING && result.failures() > run.failures();
-    return isRetried && !job.options().setsMaxAttempts()
-        ? Runs.ended(
-            run, RunState.FAILED, result.failures(), now, Optional.empty(), why + result.detail())
-        : result;
-  }
-
-  /** The run after an attempt that was cut short by a crash, a lost lease or a shutdown. */
-  public RunRecord interrupted(RunRecord run, Instant now, String why) {
-    return job.options().onUnknownOutcome() == UnknownOutcome.SKIP
-        ? Runs.ended(run, RunState.UNKNOWN, run.failures(), now, Optional.empty(), why)
-        : runAgain(run, now, why);
-  }
-
-  /** The run after an attempt that is safe to repeat, and that has not failed. */
-  public RunRecord runAgain(RunRecord run, Instant now, String why) {
-    int interruptions = run.attempts() - run.failures();
-    if (interruptions >= MAX_INTERRUPTIONS) {
-      String total = "The run was interrupted " + interruptions + " times. " + why;
-      return Runs.ended(run, RunState.FAILED, run.failures(), now, Optional.empty(), total);
-    }
-    Duration delay =
-        interruptions <= IMMEDIATE_TAKEOVERS
-            ? Duration.ZERO
-            : backoff(run, interruptions - IMMEDIATE_TAKEOVERS);
+  /**
+   * The run after an attempt that has not succeeded. A requested run is not retried if it fails.
+   */
+  public RunRecord ended(RunRecord run, Instant now, End end, Commits commits, String why) {
+    Verdict verdict =
+        repeats().decide(end, commits, run.attempts(), run.failures(), !run.isManual());
+    Optional<Instant> retryAt =
+        Optional.of(now.plus(withJitter(run, verdict.delay())))
+            .filter(_ -> verdict.state() == RunState.RETRYING);
     return Runs.ended(
-        run, RunState.RETRYING, run.failures(), now, Optional.of(now.plus(delay)), why);
+        run, verdict.state(), verdict.failures(), now, retryAt, verdict.reason() + why);
+  }
+
+  public RepeatRule repeats() {
+    return job.options().repeats();
   }
 
   /** Adds up to a quarter, so that jobs that failed on each other do not meet again. */
-  private Duration backoff(RunRecord run, int failures) {
-    Duration delay = minBackoff(failures);
+  private static Duration withJitter(RunRecord run, Duration delay) {
     SplittableRandom random =
         new SplittableRandom(((long) run.job().hashCode() << 32) + run.token());
     return delay.plusMillis(random.nextLong(delay.toMillis() / 4 + 1));
-  }
-
-  private Duration minBackoff(int failures) {
-    Duration first = job.options().backoff();
-    Duration limit = first.compareTo(MAX_BACKOFF) > 0 ? first : MAX_BACKOFF;
-    Duration doubled = first.multipliedBy(1L << Math.min(failures - 1, 30));
-    return doubled.compareTo(limit) > 0 ? limit : doubled;
   }
 
   public static JobInfo info(Optional<CronSchedule> schedule, JobRow row, Instant now) {

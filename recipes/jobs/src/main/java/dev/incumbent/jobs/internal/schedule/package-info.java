@@ -5,8 +5,9 @@
  * ScheduleConflict}), and how these values are encoded in the table's columns ({@code JobCodec}).
  *
  * <p>It may use only the public values of jobs, and has no clock, thread or I/O. {@code JobPlan}
- * decides from these values what is due, {@code SecondaryDelay} how long a secondary waits, and
- * {@code ScheduleWriteBack} when a replica stores its schedule again.
+ * decides from these values what is due, {@code RepeatRule} whether an attempt is repeated, {@code
+ * SecondaryDelay} how long a secondary waits, and {@code ScheduleWriteBack} when a replica stores
+ * its schedule again.
  *
  * <p>Start with {@link dev.incumbent.jobs.internal.schedule.JobRow}.
  */

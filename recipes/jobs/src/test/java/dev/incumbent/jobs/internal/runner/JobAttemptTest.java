@@ -28,12 +28,26 @@ final class JobAttemptTest {
   }
 
   @Test
+  void j3_knowsThatCodeWhichWasStoppedFirstHasNotStarted() throws Exception {
+    JobAttempt attempt = attempt(StopSignal.Cause.HANDOVER);
+    attempt.stop();
+
+    assertThat(attempt.run(Optional.empty())).isEqualTo(Ending.STOPPED);
+    assertThat(attempt.preventStart()).isTrue();
+    assertThat(hasRun).isFalse();
+  }
+
+  @Test
   void startsTheCodeDuringAPlannedHandOver() throws Exception {
     assertThat(attemptAfter(StopSignal.Cause.HANDOVER)).isEqualTo(Ending.RETURNED);
     assertThat(hasRun).isTrue();
   }
 
   private Ending attemptAfter(StopSignal.Cause cause) throws InterruptedException {
+    return attempt(cause).run(Optional.empty());
+  }
+
+  private JobAttempt attempt(StopSignal.Cause cause) {
     StopSignal signal =
         stub(
             StopSignal.class,
@@ -61,7 +75,7 @@ final class JobAttemptTest {
             leadership,
             new JobTableAccess(new JdbcDataSource(), Optional.empty(), Optional.empty()),
             () -> false);
-    return new JobAttempt(run, _ -> hasRun.set(true), null).run(Optional.empty());
+    return new JobAttempt(run, _ -> hasRun.set(true), null);
   }
 
   private static <T> T stub(Class<T> type, Map<String, Object> answers) {

@@ -7,6 +7,7 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobListener;
+import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.spi.ClientConfig;
@@ -18,13 +19,16 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
@@ -51,6 +55,7 @@ class JobStepWriterTest {
   private final List<String> statements = new CopyOnWriteArrayList<>();
   private final AtomicReference<Callable<?>> beforeStart = new AtomicReference<>(() -> true);
   private final AtomicInteger runs = new AtomicInteger();
+  private final AtomicBoolean losesReply = new AtomicBoolean();
   private Incumbent incumbent;
   private Jobs jobs;
 
@@ -157,6 +162,18 @@ class JobStepWriterTest {
     Await.until(() -> runs.get() == 1);
   }
 
+  @Test
+  void j3_aStartWhoseReplyIsLostIsNoUnknownOutcome() {
+    jobs.schedule(JobDefinition.onRequest("plain"), _ -> runs.incrementAndGet());
+    losesReply.set(true);
+
+    RunRecord run = JobTester.run(jobs, "plain", Instant.EPOCH);
+
+    assertThat(run.attempts()).isEqualTo(2);
+    assertThat(run.detail()).endsWith("did not start.");
+    assertThat(runs).hasValue(1);
+  }
+
   private void run() {
     List<RunRecord> recorded = new CopyOnWriteArrayList<>();
     jobs.observe(
@@ -199,6 +216,13 @@ class JobStepWriterTest {
           }
           try {
             Object answer = method.invoke(target, args);
+            if (answer instanceof PreparedStatement start
+                && args[0].toString().contains("WITH fence")
+                && losesReply.getAndSet(false)) {
+              return watched(PreparedStatement.class, start);
+            } else if (type == PreparedStatement.class && method.getName().startsWith("execute")) {
+              throw new SQLException("The reply was lost.", "08006");
+            }
             return answer instanceof Connection && type == DataSource.class
                 ? watched(Connection.class, answer)
                 : answer;

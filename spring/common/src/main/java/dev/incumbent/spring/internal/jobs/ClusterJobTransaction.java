@@ -1,6 +1,5 @@
 package dev.incumbent.spring.internal.jobs;
 
-import dev.incumbent.election.Observation;
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.JobTask;
 import dev.incumbent.spring.ClusterJob;
@@ -10,7 +9,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInvocation;
@@ -164,12 +162,7 @@ record ClusterJobTransaction(TransactionInterceptor transactions, Object bean, M
       ConnectionHolder holder =
           findHolder(pending.database()).orElseThrow(() -> new IllegalStateException(ELSEWHERE));
       Connection connection = holder.getConnection();
-      String name = TransactionSynchronizationManager.getCurrentTransactionName();
-      Observation watch = pending.run().watchSecondConnections(() -> isCurrent(holder, name));
-      Object result;
-      try (watch) {
-        result = call.proceed();
-      }
+      Object result = call.proceed();
       if (pending.run().hasSeenStop()) {
         transaction.setRollbackOnly();
       } else if (!transaction.isRollbackOnly()) {
@@ -184,12 +177,6 @@ record ClusterJobTransaction(TransactionInterceptor transactions, Object bean, M
       // Retry advice around the transaction calls again.
       PENDING.set(pending);
     }
-  }
-
-  /** False on other threads, and while the job's transaction is suspended or has another inside. */
-  private static boolean isCurrent(ConnectionHolder holder, @Nullable String name) {
-    return TransactionSynchronizationManager.getResourceMap().containsValue(holder)
-        && Objects.equals(name, TransactionSynchronizationManager.getCurrentTransactionName());
   }
 
   /** The proxy would wrap a checked exception in one that has no message. */

@@ -40,9 +40,14 @@ public class JobDefaultsTest {
   @Inject Jobs jobs;
 
   @ParameterizedTest
-  @CsvSource({"plain, FAILED", "suspending, RETRYING", "elsewhere, FAILED"})
-  void retriesOnlyAJobWhoseWritesRollBackOrAreDeclaredSeparate(String job, String state)
-      throws InterruptedException {
+  @CsvSource({
+    "plain, FAILED",
+    "joining, RETRYING",
+    "suspending, FAILED",
+    "inner, FAILED",
+    "elsewhere, FAILED"
+  })
+  void retriesOnlyAJobWhoseWritesRollBack(String job, String state) throws InterruptedException {
     Optional<RunRecord> first = Optional.empty();
     for (; first.isEmpty(); Thread.sleep(50)) {
       first = jobs.history(job, 99).stream().filter(it -> it.failures() > 0).findAny();
@@ -75,6 +80,20 @@ public class JobDefaultsTest {
     @Transactional
     void suspending() {
       QuarkusTransaction.suspendingExisting().call(this::insert);
+      plain();
+    }
+
+    @ClusterJob(name = "joining", cron = "*/5 * * * * *", backoff = "1h")
+    @Transactional
+    void joining() {
+      QuarkusTransaction.joiningExisting().call(this::insert);
+      plain();
+    }
+
+    @ClusterJob(name = "inner", cron = "*/5 * * * * *", backoff = "1h")
+    @Transactional
+    void inner() {
+      QuarkusTransaction.requiringNew().call(this::insert);
       plain();
     }
 
