@@ -72,11 +72,13 @@ class StartupTest {
 
   @Test
   void createsItsBeansWithoutADatabaseAndConnectsWhenTheContextStarts() {
-    List<Class<?>> beans = List.of(Work.class, Sharded.class, LateDatabase.class);
+    List<Class<?>> beans = List.of(Work.class, Sharded.class, Locked.class, LateDatabase.class);
     Incumbent incumbent;
-    try (Replica replica = start(beans, missing, MIGRATED, SHARDS)) {
+    try (Replica replica = start(beans, missing, MIGRATED, SHARDS, Replica.DEFAULT_TTL)) {
       awaitWork(replica);
       Await.until(() -> RAN.contains("shard"));
+      replica.bean(Locked.class).pay(7);
+      assertThat(RAN).contains("pay");
       assertThat(replica.bean(HikariDataSource.class).getMaximumPoolSize()).isEqualTo(14);
       assertThat(log.text()).doesNotContain("cannot get a connection");
       incumbent = replica.bean(Incumbent.class);
@@ -110,6 +112,13 @@ class StartupTest {
         .cause()
         .hasMessageContaining("cannot get a connection from the application's data source");
     assertThat(RAN).isEmpty();
+  }
+
+  @Test
+  void aRealStartStillFailsWithALeaseThatTheClientWouldIgnore() {
+    assertThatThrownBy(() -> start(List.of(Locked.class), database, MIGRATED))
+        .rootCause()
+        .hasMessageContaining("The lease of 45000 ms would be ignored");
   }
 
   @Test
@@ -227,6 +236,13 @@ class StartupTest {
     @PerShard("tenants")
     public void sweep() {
       RAN.add("shard");
+    }
+  }
+
+  static class Locked {
+    @ClusterLock(name = "orders", key = "#id", wide = true, lease = "45s")
+    public void pay(long id) {
+      RAN.add("pay");
     }
   }
 

@@ -5,6 +5,7 @@ import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.JobMetrics;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.internal.TestJobSchema;
+import dev.incumbent.spring.internal.IncumbentProperties;
 import dev.incumbent.spring.internal.datasource.ApplicationDatabase;
 import dev.incumbent.spring.internal.datasource.DatabaseSetup;
 import dev.incumbent.spring.internal.jobs.ClusterJobProperties;
@@ -59,7 +60,8 @@ public class ClusterJobAutoConfiguration {
     FencedDataSource fenced = database.findFence().orElse(null);
     boolean isTest = fenced == null && database.properties().isUnfencedTest();
     if (isTest) {
-      fenced = database.find().map(it -> testSchema.fence(it, registrar.hasJobs())).orElse(null);
+      boolean createsNow = registrar.hasJobs() && !IncumbentProperties.isTrainingRun();
+      fenced = database.find().map(it -> testSchema.fence(it, createsNow)).orElse(null);
     }
     if (incumbent == null || fenced == null) {
       return null;

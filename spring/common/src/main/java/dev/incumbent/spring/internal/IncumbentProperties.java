@@ -17,6 +17,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 
 /**
@@ -92,6 +94,16 @@ public record IncumbentProperties(
           "incumbent.startup-wait is " + startupWait + ": expected 0s to 2h");
     }
     var _ = CandidateSettings.requireMaxFailures(maxFailures);
+    createTables = createTables && !isTrainingRun();
+  }
+
+  /**
+   * Whether the JVM exits once the beans exist, as when an image build creates an AOT cache.
+   * Nothing may connect then. Spring does not read this flag from the environment.
+   */
+  public static boolean isTrainingRun() {
+    return DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(
+        SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));
   }
 
   /** Uses the defaults for all other properties. */

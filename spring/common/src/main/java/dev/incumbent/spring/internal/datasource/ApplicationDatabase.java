@@ -130,7 +130,7 @@ public record ApplicationDatabase(
    * supports. With {@code incumbent.coordinator}, that is an error instead.
    */
   boolean isExempt(DataSource pool) {
-    if (properties.coordinator() != null) {
+    if (properties.coordinator() != null || IncumbentProperties.isTrainingRun()) {
       return false;
     }
     // Through a fence, which sets the driver's login timeout before the pool starts.

@@ -112,7 +112,8 @@ public final class DatabaseSetup
 
   /** Whether the elections may not connect yet. */
   public boolean isDeferred() {
-    return properties.isInDataSource() && !properties.createTables() && !running;
+    return IncumbentProperties.isTrainingRun()
+        || (properties.isInDataSource() && !properties.createTables() && !running);
   }
 
   /** Returns a source whose client connects at first use, or when the context starts. */
@@ -208,7 +209,7 @@ public final class DatabaseSetup
   @Override
   public void start() {
     var _ = budget.get();
-    deferred.ifPresent(DeferredCoordinator::get);
+    deferred.ifPresent(DeferredCoordinator::start);
     running = true;
   }
 

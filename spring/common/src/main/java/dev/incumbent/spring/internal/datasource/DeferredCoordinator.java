@@ -15,7 +15,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
@@ -28,13 +31,18 @@ import org.springframework.aop.support.AopUtils;
  */
 @SuppressWarnings("ReferenceEquality")
 final class DeferredCoordinator {
-  /** The interval keeps shard groups, which poll from their creation, from being the first use. */
+  /**
+   * The interval keeps shard groups, which poll from their creation, from being the first use. The
+   * store is a SQL database, except in a training run, which takes no lock.
+   */
   private static final Map<String, Object> ANSWERS_BEFORE_CONNECTING =
       Map.of(
           "health",
           new CoordinatorHealth(State.UNREACHABLE, Duration.ZERO, CoordinatorHealth.NOT_TRIED),
           "problems",
           List.of(),
+          "supportsWideLocks",
+          true,
           "minPollInterval",
           Duration.ofDays(365));
 
@@ -44,11 +52,20 @@ final class DeferredCoordinator {
   private final Supplier<Incumbent> connect;
   private final CompletableFuture<Incumbent> connected = new CompletableFuture<>();
 
+  /** The outcomes of what lock groups have asked for when their beans were created. */
+  private final Queue<CompletableFuture<Void>> postponed = new ConcurrentLinkedQueue<>();
+
   DeferredCoordinator(Supplier<Incumbent> connect) {
     this.connect = connect;
   }
 
-  Coordinator get() {
+  /** Connects, and fails if the client has rejected a postponed call. */
+  void start() {
+    var _ = get();
+    postponed.forEach(CompletableFuture::join);
+  }
+
+  private Coordinator get() {
     if (!connected.isDone()) {
       connectOnce();
     }
@@ -87,6 +104,8 @@ final class DeferredCoordinator {
       }
       case "health" -> connected.isCancelled() ? CLOSED : get().health();
       case "reportProblems" -> reportProblems((Supplier<List<WorkProblem>>) arguments[0]);
+      case "sweepLocks" -> whenConnected(CoordinatorWiring::sweepLocks);
+      case "requireTtl" -> whenConnected(it -> it.requireTtl((Duration) arguments[0]));
       case "unwrap" -> Optional.of(proxy).filter(((Class<?>) arguments[0])::isInstance);
       case "equals" -> proxy == arguments[0];
       case "hashCode", "toString" -> method.invoke(this);
@@ -96,6 +115,16 @@ final class DeferredCoordinator {
         yield AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
       }
     };
+  }
+
+  private @Nullable Void whenConnected(Consumer<CoordinatorWiring> call) {
+    if (connected.isDone()) {
+      call.accept(CoordinatorWiring.of(get()));
+    } else {
+      postponed.add(
+          connected.thenAccept(it -> call.accept(CoordinatorWiring.of(it.coordinator()))));
+    }
+    return null;
   }
 
   /** Does not connect, because a shard group calls it when its bean is created. */

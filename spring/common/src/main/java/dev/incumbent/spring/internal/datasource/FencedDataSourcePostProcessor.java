@@ -94,6 +94,7 @@ public final class FencedDataSourcePostProcessor
   /** Only PostgreSQL has protected tables. */
   private DataSource forTests(DataSource pool, String beanName) {
     if (!database.getObject().properties().isUnfencedTest()
+        || IncumbentProperties.isTrainingRun()
         || !ClassUtils.isPresent("org.postgresql.Driver", null)
         || database.getObject().findName().filter(beanName::equals).isEmpty()) {
       return pool;
