@@ -13,6 +13,7 @@
     <module>database</module>
     <module>no-database</module>
     <module>hibernate</module>
+    <module>rest</module>
   </modules>
 
   <properties>

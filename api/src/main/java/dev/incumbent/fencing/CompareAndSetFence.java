@@ -6,6 +6,7 @@ import dev.incumbent.election.Names;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fencing.internal.RejectedWrites;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -234,7 +235,8 @@ public abstract class CompareAndSetFence implements ManagedFence {
   }
 
   private IncumbentException missing() {
-    return FenceState.missing(scope, "record", "run 'incumbent fence create'").toException();
+    return RejectedWrites.note(
+        FenceState.missing(scope, "record", "run 'incumbent fence create'").toException());
   }
 
   private IncumbentException contended() {

@@ -56,6 +56,8 @@ final class DeterminismRules {
           "dev.incumbent.fencing.internal.EarlyEnds",
           "dev.incumbent.fencing.internal.FencedCommits",
           "dev.incumbent.fencing.internal.SecondConnections",
+          // Fences report to a bound listener's container through it: nothing in core does.
+          "dev.incumbent.fencing.internal.RejectedWrites",
           // Fences and the starter report other libraries through it: nothing in core does.
           "dev.incumbent.fencing.internal.MissingHooks",
           // It passes the user's tasks to the user's executor: nothing in core has one.

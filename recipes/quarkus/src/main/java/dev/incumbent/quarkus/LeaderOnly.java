@@ -23,7 +23,8 @@ import java.lang.annotation.Target;
  * method are skipped. Any other method throws {@link dev.incumbent.error.RejectedException},
  * because its caller expects a result. So does every call from a job, or from inside a transaction
  * that began without this leadership. So does a call from the work of another election, unless the
- * method is scheduled, an observer or a {@link #broadcast}.
+ * method is scheduled, an observer or a {@link #broadcast}. The same holds during an HTTP request,
+ * whose skipped event is reported as a problem.
  *
  * <p><b>A scheduled method</b> skips a tick while its last call is running, whatever its {@code
  * concurrentExecution}. One that takes a {@code ScheduledExecution} does so for each trigger. A
@@ -77,7 +78,8 @@ public @interface LeaderOnly {
   /**
    * Declares that this is an {@code @Incoming} method whose every message reaches every replica.
    * Otherwise the application does not start, because a standby would drop its messages. While the
-   * leader changes, all replicas can skip a message, or two can handle it.
+   * leader changes, all replicas can skip a message, or two can handle it. It also lets a standby
+   * skip the call of an HTTP request.
    */
   @Nonbinding
   boolean broadcast() default false;

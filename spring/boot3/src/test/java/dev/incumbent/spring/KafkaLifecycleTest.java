@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.spring.OrdersApplication.Adapter;
 import dev.incumbent.spring.OrdersApplication.BatchFutures;
@@ -55,6 +56,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.util.Assert;
+import org.springframework.util.function.ThrowingSupplier;
 
 /** A bound Kafka container may repeat a record, but loses none. On a real broker and PostgreSQL. */
 @Tag("spring")
@@ -208,9 +210,61 @@ class KafkaLifecycleTest {
     }
   }
 
-  @Test
-  void aRecordIsNotSkippedIfTheFenceHasMovedToAnotherCluster() {
-    try (Replica a = start("a", Records.class, "errors=SEEKING")) {
+  static Stream<Arguments> swallowingListeners() {
+    return Stream.of(
+        Arguments.of(Records.class, "errors=RETAINING"),
+        Arguments.of(Records.class, "errors=TRANSACTIONAL"),
+        Arguments.of(Batches.class, "errors=SEEKING"),
+        Arguments.of(Adapter.class, "errors=SEEKING"),
+        Arguments.of(Futures.class, "errors=SEEKING"),
+        Arguments.of(OrdersApplication.Group.class, "errors=SEEKING"),
+        Arguments.of(OrdersApplication.Polled.class, "errors=DEFAULT"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("swallowingListeners")
+  void s3_aStaleLeaderSkipsNoRecordWhoseRejectionItSwallows(Class<?> application, String errors) {
+    try (Replica a = start("a", application, errors, "swallows=true")) {
+      send(2);
+      awaitAllSaved();
+
+      outside.execute("UPDATE incumbent_fence SET grant_id = ''");
+      send(4);
+
+      awaitAllSaved();
+      assertThat(a.bean(Store.class).failures).hasPositiveValue();
+    }
+  }
+
+  /** Like the Kafka fence, most fences write in {@code Leadership.call}. */
+  @ParameterizedTest
+  @ValueSource(classes = {OrdersApplication.LoggedErrors.class, Futures.class})
+  void s3_aHandOverSkipsNoRecordWhoseWriteItRejects(Class<?> application) throws Exception {
+    CompletableFuture<Void> held = new CompletableFuture<>();
+    try (Replica a = start("a", application, "swallows=" + (application == Futures.class))) {
+      Store store = a.bean(Store.class);
+      store.beforeWrite =
+          _ -> {
+            Leadership leadership = CurrentLeadership.find().orElseThrow();
+            held.complete(null);
+            leadership.stopSignal().asStage().toCompletableFuture().join();
+            ThrowingSupplier.of(() -> leadership.call(() -> true)).get();
+          };
+      send(6);
+      Await.answer(held);
+      Await.answer(a.bean(CampaignSwitch.class).switchOff());
+      assertThat(column("what")).isEmpty();
+
+      store.beforeWrite = _ -> {};
+      a.bean(CampaignSwitch.class).switchOn();
+      awaitAllSaved();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRecordIsNotSkippedIfTheFenceHasMovedToAnotherCluster(boolean swallows) {
+    try (Replica a = start("a", Records.class, "errors=SEEKING", "swallows=" + swallows)) {
       send(1);
       awaitAllSaved();
 

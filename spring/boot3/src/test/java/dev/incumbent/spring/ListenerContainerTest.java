@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.qpid.server.SystemLauncher;
@@ -94,7 +96,7 @@ class ListenerContainerTest extends TaskFixture {
     }
   }
 
-  private void assertChecked(Runnable send) {
+  private void assertChecked(Runnable send) throws Exception {
     Leadership first = replica.leadership();
     send.run();
     Await.until(() -> rows(first) == 1);
@@ -110,6 +112,36 @@ class ListenerContainerTest extends TaskFixture {
     awaitSuccessorOf(second);
     Await.until(() -> rows(replica.leadership()) == 1);
     assertThat(rows(second)).isEqualTo(1);
+
+    Orders orders = replica.bean(Orders.class);
+    Leadership third = replica.leadership();
+    orders.swallows = true;
+    replica.bean(JdbcTemplate.class).update("UPDATE incumbent_fence SET grant_id = ''");
+    send.run();
+    awaitSuccessorOf(third);
+    Await.until(() -> rows(replica.leadership()) == 1);
+
+    assertRepeatsASkippedCall(orders, send);
+  }
+
+  /** A hand-over starts while a delivery is about to call a void method of its election. */
+  private void assertRepeatsASkippedCall(Orders orders, Runnable send) throws Exception {
+    Leadership last = replica.leadership();
+    CompletableFuture<Void> held = new CompletableFuture<>();
+    AtomicInteger calls = new AtomicInteger();
+    orders.instead =
+        () -> {
+          held.complete(null);
+          last.stopSignal().asStage().toCompletableFuture().join();
+          work.lead(calls::incrementAndGet);
+        };
+    send.run();
+    Await.answer(held);
+    Await.answer(replica.bean(CampaignSwitch.class).switchOff());
+    assertThat(calls).hasValue(0);
+
+    replica.bean(CampaignSwitch.class).switchOn();
+    Await.until(() -> calls.get() == 1);
   }
 
   private int rows(Leadership writer) {
@@ -122,9 +154,22 @@ class ListenerContainerTest extends TaskFixture {
   static class Orders {
     @Autowired JdbcTemplate jdbc;
 
+    volatile boolean swallows;
+    volatile Runnable instead;
+
     void store() {
+      if (instead != null) {
+        instead.run();
+        return;
+      }
       long token = Lineage.current().leaderships().getFirst().token().value();
-      jdbc.update("INSERT INTO entry VALUES (?)", token);
+      try {
+        jdbc.update("INSERT INTO entry VALUES (?)", token);
+      } catch (RuntimeException e) {
+        if (!swallows) {
+          throw e;
+        }
+      }
     }
   }
 
@@ -183,6 +228,7 @@ class ListenerContainerTest extends TaskFixture {
               ? new DirectRabbitListenerContainerFactory()
               : new SimpleRabbitListenerContainerFactory();
       factory.setConnectionFactory(connections);
+      factory.setDefaultRequeueRejected(!isDirect);
       factory.setAutoStartup(false);
       return factory;
     }

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.test.TestCoordinator;
+import dev.incumbent.testing.Await;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -19,8 +21,14 @@ import org.springframework.integration.annotation.ServiceActivator;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.support.GenericMessage;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.test.context.web.ServletTestExecutionListener;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 
 /** A skipped {@code @LeaderOnly} call is rejected only if the application's setup loses it. */
 @Tag("spring")
@@ -102,6 +110,73 @@ class LostCallsTest {
       assertThat(log.text())
           .containsOnlyOnce("Cache.on() did not run")
           .containsOnlyOnce("Cache.refresh() did not run");
+    }
+  }
+
+  private static void inRequest(MockHttpServletRequest request, Runnable handler) {
+    RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(request));
+    try {
+      handler.run();
+    } finally {
+      RequestContextHolder.resetRequestAttributes();
+    }
+  }
+
+  @Test
+  void l6_aStandbyFailsARequestWhoseCallItWouldSkip() {
+    try (Replica leader = startLeader(Cache.class, Listeners.class);
+        Replica standby = start("b", Cache.class, Listeners.class)) {
+      inRequest(
+          new MockHttpServletRequest(),
+          () -> {
+            leader.bean(Cache.class).load();
+            assertThatThrownBy(standby.bean(Cache.class)::load)
+                .isInstanceOf(NotLeadingException.class)
+                .hasMessageContaining("Cache.load() did not run for a request");
+            standby.bean(Cache.class).refresh();
+            standby.bean(Listeners.class).price("broadcast");
+          });
+
+      standby.bean(Cache.class).load();
+      standby.context().publishEvent("outside a request");
+      var ofTest = new MockHttpServletRequest();
+      ofTest.setAttribute(ServletTestExecutionListener.CREATED_BY_THE_TESTCONTEXT_FRAMEWORK, true);
+      inRequest(ofTest, standby.bean(Cache.class)::load);
+      assertThat(problems(standby)).isEmpty();
+
+      inRequest(new MockHttpServletRequest(), () -> standby.context().publishEvent("changed"));
+      assertMisuse(standby, "Cache.on() did not run for a request", "broadcast = true");
+    }
+  }
+
+  @Test
+  void l6_reportsTheAsyncCallsOfARequestThatAStandbyDrops() throws Exception {
+    try (Replica _ = startLeader(Cache.class, Mails.class);
+        Replica standby = start("b", Cache.class, Mails.class)) {
+      Mails mails = standby.bean(Mails.class);
+      Cache cache = standby.bean(Cache.class);
+      Await.answer(mails.run(cache::load));
+      assertThat(problems(standby)).isEmpty();
+
+      inRequest(new MockHttpServletRequest(), mails::send);
+      Await.until(() -> !problems(standby).isEmpty());
+      assertMisuse(standby, "Mails.send() did not run for a request");
+
+      inRequest(new MockHttpServletRequest(), () -> mails.run(cache::load).join());
+      assertThat(problems(standby)).hasSize(2);
+    }
+  }
+
+  @EnableAsync
+  static class Mails {
+    @Async
+    @LeaderOnly("job")
+    public void send() {}
+
+    @Async
+    public CompletableFuture<Boolean> run(Runnable task) {
+      task.run();
+      return CompletableFuture.completedFuture(true);
     }
   }
 

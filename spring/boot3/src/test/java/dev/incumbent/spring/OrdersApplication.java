@@ -10,13 +10,18 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.integration.channel.DirectChannel;
 import org.springframework.integration.config.EnableIntegration;
+import org.springframework.integration.dsl.IntegrationFlow;
+import org.springframework.integration.dsl.Pollers;
+import org.springframework.integration.kafka.dsl.Kafka;
 import org.springframework.integration.kafka.inbound.KafkaMessageDrivenChannelAdapter;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.kafka.annotation.DltHandler;
@@ -30,8 +35,11 @@ import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.listener.ConsumerProperties;
+import org.springframework.kafka.listener.ContainerGroup;
 import org.springframework.kafka.listener.DefaultAfterRollbackProcessor;
 import org.springframework.kafka.listener.DefaultErrorHandler;
+import org.springframework.kafka.listener.KafkaListenerErrorHandler;
 import org.springframework.kafka.listener.adapter.RecordFilterStrategy;
 import org.springframework.kafka.transaction.KafkaTransactionManager;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -125,13 +133,18 @@ class OrdersApplication {
     @Value("${incumbent.candidate}")
     String replica;
 
+    @Value("${swallows:false}")
+    boolean swallows;
+
     void save(String order) {
       try {
         beforeWrite.accept(order);
         jdbc.update("INSERT INTO entry (what, replica) VALUES (?, ?)", order, replica);
       } catch (RuntimeException e) {
         failures.incrementAndGet();
-        throw e;
+        if (!swallows) {
+          throw e;
+        }
       }
     }
   }
@@ -228,6 +241,66 @@ class OrdersApplication {
     @Bean
     LeaderLifecycle ordersOnLeader(KafkaListenerEndpointRegistry registry) {
       return LeaderLifecycle.of("orders", () -> registry.getListenerContainer("orders"));
+    }
+  }
+
+  static class LoggedErrors extends Bound {
+    @KafkaListener(
+        id = "orders",
+        idIsGroup = false,
+        topics = "${topic}",
+        autoStartup = "false",
+        errorHandler = "ignore")
+    void on(String order) {
+      store.save(order);
+    }
+
+    @Bean
+    static KafkaListenerErrorHandler ignore() {
+      return (_, _) -> null;
+    }
+  }
+
+  @Import(OrdersApplication.class)
+  static class Group {
+    @Autowired Store store;
+
+    @KafkaListener(
+        id = "orders",
+        idIsGroup = false,
+        topics = "${topic}",
+        autoStartup = "false",
+        containerGroup = "shop")
+    void on(String order) {
+      store.save(order);
+    }
+
+    @Bean
+    LeaderLifecycle ordersOnLeader(BeanFactory beans) {
+      return LeaderLifecycle.of("orders", () -> beans.getBean("shop.group", ContainerGroup.class));
+    }
+  }
+
+  @EnableIntegration
+  @Import(OrdersApplication.class)
+  static class Polled {
+    @Bean
+    IntegrationFlow flow(
+        ConcurrentKafkaListenerContainerFactory<String, String> factory,
+        @Value("${topic}") String topic,
+        Store store) {
+      ConsumerProperties properties = new ConsumerProperties(topic);
+      properties.setPollTimeout(200);
+      return IntegrationFlow.from(
+              Kafka.inboundChannelAdapter(factory.getConsumerFactory(), properties),
+              it -> it.id("source").autoStartup(false).poller(Pollers.fixedDelay(20)))
+          .handle(message -> store.save((String) message.getPayload()))
+          .get();
+    }
+
+    @Bean
+    LeaderLifecycle ordersOnLeader(BeanFactory beans) {
+      return LeaderLifecycle.of("orders", () -> beans.getBean("source", Lifecycle.class));
     }
   }
 

@@ -86,6 +86,18 @@ class PollerLifecycleTest {
   }
 
   @Test
+  void s3_aSwallowedRejectionFailsThePollInsideItsAdvice() throws Exception {
+    try (Replica a = start(Bound.class)) {
+      Flow flow = a.bean(Flow.class);
+      a.awaitLeading();
+      a.pause(coordinator);
+      flow.input.add("stale");
+
+      assertThat(Await.answer(flow.adviceSaw)).isInstanceOf(StaleTokenException.class);
+    }
+  }
+
+  @Test
   void rejectsAWholeFlow() {
     assertThatThrownBy(() -> start(WholeFlow.class))
         .hasStackTraceContaining("Bind its first endpoint instead");
@@ -96,6 +108,7 @@ class PollerLifecycleTest {
     final Queue<String> input = new ConcurrentLinkedQueue<>();
     final Queue<Object> results = new ConcurrentLinkedQueue<>();
     volatile CompletableFuture<Void> mayContinue = CompletableFuture.completedFuture(null);
+    final CompletableFuture<Exception> adviceSaw = new CompletableFuture<>();
     volatile boolean adviceHadLeadership;
     @Autowired JdbcTemplate jdbc;
 
@@ -105,7 +118,12 @@ class PollerLifecycleTest {
       MethodInterceptor advice =
           poll -> {
             adviceHadLeadership = CurrentLeadership.find().isPresent();
-            return poll.proceed();
+            try {
+              return poll.proceed();
+            } catch (RuntimeException e) {
+              adviceSaw.complete(e);
+              throw e;
+            }
           };
       return IntegrationFlow.fromSupplier(
               input::poll,

@@ -22,8 +22,9 @@ import org.springframework.context.Lifecycle;
  * href="{@docRoot}/guarantees.html#S-4">S-4</a>). It is stopped at the stop signal, and the release
  * waits for that (S-5). If it fails to start or stops by itself, the replica reports that, releases
  * the election and rejoins it after a backoff (L-6). A Kafka, JMS or RabbitMQ listener container
- * and a Spring Integration poller are fenced, and a Kafka record that the fence rejects is not
- * skipped.
+ * and a Spring Integration poller are fenced. A message whose write a fence rejects is not
+ * acknowledged, even if the listener catches the exception. A Kafka {@code ContainerGroup} is bound
+ * through its containers. Any other kind of Spring's listener containers fails the start.
  *
  * <p>Not guaranteed: fencing of the threads that any other component creates itself. Its {@code
  * start()} and {@code stop()} run under the leadership, so it can use {@link
@@ -95,9 +96,5 @@ public final class LeaderLifecycle {
   /** Names further fence beans, like {@link LeaderOnly#fences}. */
   public LeaderLifecycle fences(String... beanNames) {
     return new LeaderLifecycle(election, component, stopTimeout, List.of(beanNames));
-  }
-
-  LeaderLifecycle with(Lifecycle other) {
-    return new LeaderLifecycle(election, () -> other, stopTimeout, fences);
   }
 }

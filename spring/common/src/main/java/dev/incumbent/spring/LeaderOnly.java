@@ -21,6 +21,10 @@ import java.lang.annotation.Target;
  * expects a result. So does a call from the work of another election, unless the method is
  * scheduled, an event listener or a {@link #broadcast}. A call from a {@link ClusterJob} throws.
  *
+ * <p><b>While the thread serves a web request</b>, a standby throws for a {@code void} method too,
+ * unless that is scheduled or a {@link #broadcast}. An event listener and an {@code @Async} call
+ * cannot fail the request, so they are skipped, and reported as a problem.
+ *
  * <p><b>At startup</b>, a call waits until the replica is elected, or sees the leader renew its
  * lease. So the first run of a job, a runner and a startup listener all run on the leader. If the
  * coordinator does not answer within {@code incumbent.startup-wait}, the call is skipped with a
@@ -120,7 +124,7 @@ public @interface LeaderOnly {
   /**
    * Declares that this is a message listener whose every message reaches every replica, as with one
    * consumer group per replica. Otherwise the application does not start, because a standby would
-   * drop its messages.
+   * drop its messages. It also lets a standby skip the call of a web request.
    *
    * <p>Not guaranteed: that each message is handled once. While the leader changes, all replicas
    * can skip a message, or two can handle it. To lose none, use a {@link LeaderLifecycle}.

@@ -14,7 +14,7 @@ class ImportController {
   // docs begin
   @PostMapping("/import")
   @LeaderOnly("shop-prices")
-  public String importNow() { // not void, or a standby would do nothing and answer 200
+  public String importNow() {
     return "imported\n";
   }
 

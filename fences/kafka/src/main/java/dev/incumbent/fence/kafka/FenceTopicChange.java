@@ -8,6 +8,7 @@ import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.fencing.internal.RejectedWrites;
 import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.threads.internal.WriteDeadline;
 import java.time.Duration;
@@ -66,7 +67,8 @@ final class FenceTopicChange {
   static FenceState require(String scope, FenceTopicView view) {
     String remedy = "create it with 'incumbent fence create' or KafkaFence.create";
     return view.state()
-        .orElseThrow(() -> FenceState.missing(scope, "fence topic", remedy).toException());
+        .orElseThrow(() ->
+            RejectedWrites.note(FenceState.missing(scope, "fence topic", remedy).toException()));
   }
 
   /**

@@ -9,16 +9,22 @@ import dev.incumbent.fencing.internal.RefusedLogin;
 import dev.incumbent.spi.internal.Causes;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.InvalidTimestampException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /** Classifies the Kafka client's exceptions, which it often wraps several times. */
 final class KafkaErrors {
@@ -35,6 +41,23 @@ final class KafkaErrors {
 
   static boolean isDenied(Throwable thrown) {
     return has(thrown, AuthenticationException.class) || has(thrown, AuthorizationException.class);
+  }
+
+  /**
+   * Returns Kafka's exception if the cause is the record or its topic. The fence has then rejected
+   * nothing, and a successor would fail on the same record.
+   */
+  static Optional<RuntimeException> findRefusedRecord(Throwable thrown) {
+    return Causes.chain(thrown).stream()
+        .filter(it ->
+            it instanceof RecordTooLargeException
+                || it instanceof RecordBatchTooLargeException
+                || it instanceof InvalidRecordException
+                || it instanceof InvalidTimestampException
+                || it instanceof InvalidTopicException
+                || it instanceof TopicAuthorizationException)
+        .map(RuntimeException.class::cast)
+        .findFirst();
   }
 
   static boolean has(Throwable thrown, Class<? extends Throwable> type) {

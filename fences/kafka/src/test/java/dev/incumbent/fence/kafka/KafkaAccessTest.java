@@ -21,6 +21,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -94,8 +95,10 @@ final class KafkaAccessTest {
         .hasMessageContaining("ACLs");
 
     allow(ResourceType.TRANSACTIONAL_ID, scope.fenceTopic + ".", AclOperation.WRITE);
-    allow(ResourceType.TOPIC, scope.data, AclOperation.WRITE);
     fence.claim(TestClaims.of(2));
+    assertThatThrownBy(() -> scope.send(fence, 2, "denied"))
+        .isInstanceOf(TopicAuthorizationException.class);
+    allow(ResourceType.TOPIC, scope.data, AclOperation.WRITE);
     fence.claim(TestClaims.of(3));
     scope.send(fence, 3, "allowed");
     assertThat(scope.committedUpTo("allowed")).containsExactly("allowed");

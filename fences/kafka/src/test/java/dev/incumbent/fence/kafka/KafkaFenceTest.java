@@ -36,7 +36,10 @@ import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -139,7 +142,10 @@ final class KafkaFenceTest {
     assertThatThrownBy(() -> escaped.get().send(scope.record("outside")))
         .isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> scope.send(fence, 1, "x".repeat(2 << 20)))
-        .isInstanceOf(RejectedException.class);
+        .isInstanceOf(RecordTooLargeException.class);
+    assertThatThrownBy(() ->
+            fence.transaction(writer(1), it -> it.send(new ProducerRecord<>("no topic!", "a"))))
+        .isInstanceOf(InvalidTopicException.class);
     scope.send(fence, 1, "next");
     assertThat(scope.committedUpTo("next")).containsExactly("next");
   }

@@ -34,6 +34,7 @@ import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.internal.RefusedLogin;
+import dev.incumbent.fencing.internal.RejectedWrites;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
@@ -271,11 +272,12 @@ final class FenceDocuments {
   }
 
   IncumbentException missing() {
-    return FenceState.missing(
-            scope,
-            "document in " + COLLECTION,
-            "create it with 'incumbent fence create' or MongoFence.create")
-        .toException();
+    return RejectedWrites.note(
+        FenceState.missing(
+                scope,
+                "document in " + COLLECTION,
+                "create it with 'incumbent fence create' or MongoFence.create")
+            .toException());
   }
 
   Optional<String> findDenial(MongoException e) {

@@ -12,6 +12,7 @@ import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.fencing.internal.RefusedLogin;
+import dev.incumbent.fencing.internal.RejectedWrites;
 import dev.incumbent.threads.internal.WriteDeadline;
 import java.time.Duration;
 import java.time.Instant;
@@ -198,7 +199,9 @@ final class RedisFenceRecord {
         "run 'incumbent fence create'. If it existed, the server has lost its data: also enable"
             + " appendonly";
     return findState(reply)
-        .orElseThrow(() -> FenceState.missing(scope, "key '" + key + "'", remedy).toException());
+        .orElseThrow(() ->
+            RejectedWrites.note(
+                FenceState.missing(scope, "key '" + key + "'", remedy).toException()));
   }
 
   /** Returns whether the last claim was made on the replication id that the server has now. */

@@ -4,8 +4,13 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.WatchedLeadership;
 import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.election.internal.lineage.LeadershipScope;
+import dev.incumbent.election.internal.lineage.Lineage;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.fencing.internal.RejectedWrites;
 import dev.incumbent.internal.Misuses;
+import dev.incumbent.internal.leader.LeaderCall.Origin;
 import dev.incumbent.internal.leader.LeaderOnlyMethod.CatchUp;
 import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
 import java.lang.System.Logger.Level;
@@ -21,7 +26,9 @@ record CallDispatch(
     LeaderOnlyMethod method,
     LeaderCall call) {
   private static final String ON_STANDBY =
-      "%s did not run: this replica is not the leader of election '%s'. Call it on the leader, or make it void so that other replicas skip it.";
+      "%s did not run: this replica is not the leader of election '%s'. Call it on the leader.";
+  private static final String FROM_REQUEST =
+      "%s did not run for a request: this replica is not the leader of election '%s'. Send the request to the leader, or set broadcast = true if the call may be skipped.";
   private static final String FOREIGN_CALL =
       "%s is called by the work of another election, and does not run if another replica leads '%s'. Use one election for both, or call a method without @LeaderOnly.";
   private static final String FOREIGN_SKIP =
@@ -41,7 +48,8 @@ record CallDispatch(
     candidate.skippedCalls().awaitTurn(call.bean(), method);
     MethodCalls calls = watch.calls(candidate, method);
     Optional<Leadership> leadership = candidate.awaitLeadership(method);
-    if (leadership.isPresent()) {
+    // A call that the leadership rejects would make its bound listeners return their messages.
+    if (leadership.isPresent() && leadership.get().stopSignal().cause().isEmpty()) {
       Leadership held = leadership.get();
       Leadership view = method.isCalledOnce() ? new WatchedLeadership(held) : held;
       Runnable recordTick = () -> candidate.ticks().beforeCall(call.bean(), method, held);
@@ -80,7 +88,10 @@ record CallDispatch(
     LeadershipFrame caller = LeadershipFrame.innermost();
     try {
       // Counts the call, which can be on another thread than the job that started it.
-      return leadership.call(() -> LeadershipScope.keepingLock(caller, call::proceed));
+      // After the stop signal it is not tried, because the rejection would count as lost work.
+      if (leadership.stopSignal().cause().isEmpty()) {
+        return leadership.call(() -> LeadershipScope.keepingLock(caller, call::proceed));
+      }
     } catch (LeadershipLostException e) {
       if (call.hasBegun()) {
         throw e;
@@ -145,8 +156,17 @@ record CallDispatch(
   }
 
   private void skip(Optional<Leadership> leadership) {
+    boolean isLost = method.schedule() == Schedule.NONE && !call.isBroadcast();
+    if (isLost && Lineage.current().leaderships().stream().anyMatch(method::isOwn)) {
+      // The caller may be a bound listener that is draining, whose message the successor needs.
+      Failure skipped = Failure.of(FailureCode.LEADERSHIP_LOST, onStandby());
+      var _ = RejectedWrites.note(skipped.toException());
+    }
     if (!method.isSkipped()) {
-      throw framework.notLeading(ON_STANDBY.formatted(method.name(), method.election()));
+      throw framework.notLeading(onStandby());
+    }
+    if (isLost) {
+      rejectSkipInRequest();
     }
     candidate.skipped(method, call.isEventListener());
     if (candidate.keepsSkippedCalls()) {
@@ -157,6 +177,23 @@ record CallDispatch(
         candidate.catchUpUnless(leadership);
       }
     }
+  }
+
+  private String onStandby() {
+    return ON_STANDBY.formatted(method.name(), method.election());
+  }
+
+  /** A listener's exception would fail the event's publisher, which does not know it. */
+  private void rejectSkipInRequest() {
+    Origin origin = call.origin();
+    if (origin == Origin.OTHER) {
+      return;
+    }
+    String message = FROM_REQUEST.formatted(method.name(), method.election());
+    if (origin == Origin.REQUEST && !call.isEventListener()) {
+      throw framework.notLeading(message);
+    }
+    misuses.report(method.election(), message);
   }
 
   /** A proxy must not return null for a primitive. */

@@ -6,7 +6,18 @@ import java.util.Optional;
 
 /** One intercepted call of a {@code @LeaderOnly} method. It belongs to the calling thread. */
 public interface LeaderCall {
+  /** What has caused a call. Only this replica receives a request, so a skip would lose it. */
+  enum Origin {
+    /** The calling thread serves a request, which an exception fails. */
+    REQUEST,
+    /** A request has started the thread's task, and may not see its exception. */
+    TASK_OF_REQUEST,
+    OTHER
+  }
+
   Method target();
+
+  Origin origin();
 
   /** Compared by identity. The engine keeps one skipped call for each bean and method. */
   Object bean();

@@ -74,8 +74,11 @@ public record LeaderOnlyMethod(
 
   /** The leadership of its election under which this thread already works. */
   public Optional<Leadership> findOwnLeadership() {
-    ElectionName name = new ElectionName(election).composed();
-    return LeadershipFrame.findBeyondLocks().filter(it -> it.election().composed().equals(name));
+    return LeadershipFrame.findBeyondLocks().filter(this::isOwn);
+  }
+
+  boolean isOwn(Leadership leadership) {
+    return leadership.election().composed().equals(new ElectionName(election).composed());
   }
 
   public String scheduler() {

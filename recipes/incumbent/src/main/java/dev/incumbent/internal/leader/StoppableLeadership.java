@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A leadership whose stop signal can be set while its lease is still renewed. Closing the candidacy
@@ -29,6 +30,7 @@ public final class StoppableLeadership extends ForwardingLeadership {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile Optional<StopSignal.Cause> ownCause = Optional.empty();
   private volatile OptionalLong stoppedNanos = OptionalLong.empty();
+  private volatile Optional<Failure> rejectedCall = Optional.empty();
 
   StoppableLeadership(Leadership granted) {
     super(granted);
@@ -65,6 +67,31 @@ public final class StoppableLeadership extends ForwardingLeadership {
 
   @Override
   public <T> T call(Callable<T> work) throws Exception {
+    AtomicBoolean hasBegun = new AtomicBoolean();
+    try {
+      return callUnlessStopped(() -> {
+        hasBegun.set(true);
+        return work.call();
+      });
+    } catch (LeadershipLostException e) {
+      if (!hasBegun.get()) {
+        rejectedCall = Optional.of(e.failure());
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Throws if {@link #call} has rejected work on any thread, as it does with the writes of most
+   * fences after the stop signal.
+   */
+  public void requireNoRejectedCall() {
+    if (rejectedCall.isPresent()) {
+      throw new LeadershipLostException(rejectedCall.get());
+    }
+  }
+
+  private <T> T callUnlessStopped(Callable<T> work) throws Exception {
     return granted.call(() -> {
       if (ownCause.isPresent()) {
         String message =

@@ -10,6 +10,7 @@ import dev.incumbent.internal.leader.LeaderCall;
 import dev.incumbent.internal.leader.LeaderOnlyMethod;
 import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
 import dev.incumbent.quarkus.LeaderOnly;
+import io.quarkus.arc.Arc;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
@@ -36,6 +37,7 @@ final class LeaderInterceptor {
       "its caller is a job, which can run on any replica. Call a method without @LeaderOnly.";
   private static final String IN_TRANSACTION =
       "its caller's transaction would commit unfenced. Put @LeaderOnly on the method that begins the transaction.";
+  private static final String HTTP_REQUEST = "io.quarkus.vertx.http.runtime.CurrentVertxRequest";
 
   private final RequestSessions sessions = new RequestSessions();
   @Inject LeaderMethods methods;
@@ -84,6 +86,23 @@ final class LeaderInterceptor {
         .walk(frames -> frames.anyMatch(it -> it.getClassName().contains(invoker)));
   }
 
+  /** The request scope alone says nothing: ticks, messages and tests activate it too. */
+  private static boolean isInRequest() {
+    var scope = Arc.container().requestContext();
+    return scope.isActive()
+        && scope.getState().getContextualInstances().values().stream()
+            .anyMatch(it -> it.getClass().getName().equals(HTTP_REQUEST) && hasRequest(it));
+  }
+
+  /** By name, because the HTTP extension is optional. */
+  private static boolean hasRequest(Object holder) {
+    try {
+      return holder.getClass().getMethod("getCurrent").invoke(holder) != null;
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("Cannot read the current HTTP request", e);
+    }
+  }
+
   static boolean isObserver(Method method) {
     return Stream.of(method.getParameters())
         .anyMatch(it ->
@@ -104,6 +123,11 @@ final class LeaderInterceptor {
     @Override
     public Method target() {
       return context.getMethod();
+    }
+
+    @Override
+    public Origin origin() {
+      return isInRequest() ? Origin.REQUEST : Origin.OTHER;
     }
 
     /** Not the instance: in some scopes, each tick has its own. */

@@ -1,14 +1,30 @@
 package dev.incumbent.spring.internal.components;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
 
+import dev.incumbent.error.Failure;
+import dev.incumbent.fencing.internal.RejectedWrites;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.aopalliance.aop.Advice;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.context.Lifecycle;
 import org.springframework.integration.kafka.inbound.KafkaMessageDrivenChannelAdapter;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
+import org.springframework.kafka.listener.ContainerGroup;
+import org.springframework.kafka.listener.ContainerGroupSequencer;
 import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.DelegatingMessageListener;
 import org.springframework.kafka.listener.KafkaMessageListenerContainer;
+import org.springframework.kafka.listener.MessageListener;
+import org.springframework.kafka.listener.MessageListenerContainer;
 
 @Tag("spring")
 class ComponentControlTest {
@@ -20,5 +36,76 @@ class ComponentControlTest {
     var subclass = new KafkaMessageDrivenChannelAdapter<>(container) {};
 
     assertThat(ComponentControl.of("orders", subclass)).isInstanceOf(KafkaContainerControl.class);
+  }
+
+  @Test
+  void rejectsAContainerThatItCannotFence() {
+    for (Lifecycle container :
+        List.of(mock(MessageListenerContainer.class), mock(ContainerGroupSequencer.class))) {
+      assertThatThrownBy(() -> ComponentControl.of("orders", container))
+          .hasMessageContaining("would write without the fence");
+    }
+  }
+
+  @Test
+  void rejectsAGroupWhoseContainersItCannotFind() {
+    var groups = new ContainerGroups(new DefaultListableBeanFactory());
+    var group = new ContainerGroup("shop", mock(MessageListenerContainer.class));
+
+    assertThatThrownBy(() -> groups.membersOf("orders", group))
+        .hasMessageContaining("Bind each container itself");
+  }
+
+  @Test
+  void aBoundKafkaListenerKeepsItsClass() {
+    var own = new OwnListener();
+    ContainerProperties properties = started(own);
+
+    assertThat(properties.getMessageListener())
+        .isNotSameAs(own)
+        .isInstanceOf(OwnListener.class)
+        .isInstanceOfSatisfying(
+            DelegatingMessageListener.class, it -> assertThat(it.getDelegate()).isSameAs(own));
+  }
+
+  @Test
+  @SuppressWarnings("unchecked")
+  void failsASwallowedRejectionAndRunsTheApplicationsAdviceOnce() {
+    AtomicInteger calls = new AtomicInteger();
+    MethodInterceptor count =
+        call -> {
+          calls.incrementAndGet();
+          return call.proceed();
+        };
+    var rejection = Failure.staleToken("orders", 1, 2).toException();
+    MessageListener<String, String> swallowing = _ -> RejectedWrites.note(rejection);
+
+    for (ContainerProperties it : List.of(started(swallowing), started(swallowing, count))) {
+      var listener = (MessageListener<String, String>) it.getMessageListener();
+      assertThatThrownBy(() -> listener.onMessage(new ConsumerRecord<>("orders", 0, 0, "", "")))
+          .isSameAs(rejection);
+    }
+    assertThat(calls).hasValue(1);
+  }
+
+  private static ContainerProperties started(Object listener, Advice... advice) {
+    var container =
+        new KafkaMessageListenerContainer<String, String>(
+            new DefaultKafkaConsumerFactory<>(Map.of()), new ContainerProperties("orders")) {
+          @Override
+          protected void doStart() {}
+        };
+    container.getContainerProperties().setGroupId("orders");
+    container.getContainerProperties().setMessageListener(listener);
+    container.getContainerProperties().setAdviceChain(advice);
+    ComponentControl control = ComponentControl.of("orders", container);
+    control.doStart();
+    control.doStart();
+    return container.getContainerProperties();
+  }
+
+  static class OwnListener implements MessageListener<String, String> {
+    @Override
+    public void onMessage(ConsumerRecord<String, String> record) {}
   }
 }

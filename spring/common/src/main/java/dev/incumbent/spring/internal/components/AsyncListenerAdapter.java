@@ -72,6 +72,11 @@ final class AsyncListenerAdapter extends HandlerAdapter {
     return false;
   }
 
+  static boolean isAsync(Object listener) {
+    return unwrap(listener) instanceof MessagingMessageListenerAdapter<?, ?> adapter
+        && adapter.isAsyncReplies();
+  }
+
   /** The listener's method, or its class if it has several. */
   static Optional<AnnotatedElement> findDeclaration(ContainerProperties properties) {
     Object handler = field(unwrap(properties.getMessageListener()), "handlerMethod");
@@ -101,7 +106,8 @@ final class AsyncListenerAdapter extends HandlerAdapter {
     Optional<Leadership> leadership = CurrentLeadership.find();
     try {
       if (rejected.findStall().isEmpty()) {
-        return guard(super.invoke(message, arguments), leadership);
+        return Deliveries.run(
+            leadership, () -> guard(super.invoke(message, arguments), leadership));
       }
     } catch (Exception e) {
       if (!withholds(e, leadership)) {
@@ -118,8 +124,12 @@ final class AsyncListenerAdapter extends HandlerAdapter {
     } else if (HAS_REACTOR && result instanceof Mono<?> mono) {
       return guard(mono.toFuture(), leadership);
     } else if (result instanceof CompletableFuture<?> future) {
-      return future.exceptionallyCompose(e ->
-          withholds(e, leadership) ? new CompletableFuture<>() : CompletableFuture.failedFuture(e));
+      return future
+          .whenComplete((_, _) -> Deliveries.requireAccepted(leadership))
+          .exceptionallyCompose(e ->
+              withholds(e, leadership)
+                  ? new CompletableFuture<>()
+                  : CompletableFuture.failedFuture(e));
     }
     return result;
   }

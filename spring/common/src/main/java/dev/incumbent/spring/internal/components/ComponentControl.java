@@ -4,8 +4,11 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.spring.internal.Libraries;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.util.ClassUtils;
 
 /**
  * Starts and stops a bound component. Subclasses also bind a framework's threads to the leadership,
@@ -19,6 +22,13 @@ public class ComponentControl {
   private static final boolean HAS_INTEGRATION =
       Libraries.isPresent("org.springframework.integration.endpoint.AbstractPollingEndpoint");
   private static final long WAIT_MILLIS = 100;
+
+  /** Such as those of Kafka's share groups, RabbitMQ streams, Pulsar, Redis and SQS. */
+  private static final String CONTAINERS =
+      "(org\\.springframework|io\\.awspring)\\..*(ListenerContainer|ContainerGroupSequencer)";
+
+  private static final String NOT_FENCED =
+      "%s has a %s, whose listeners would write without the fence. Bind the container of a Kafka consumer group, JMS or a RabbitMQ queue. To run this one unfenced, start and stop it from a Lifecycle of your own, and bind that.";
 
   final Lifecycle component;
   private volatile Optional<Leadership> leadership = Optional.empty();
@@ -34,7 +44,22 @@ public class ComponentControl {
             : Optional.<ComponentControl>empty())
         .or(() -> HAS_INTEGRATION ? PollerControl.find(name, component) : Optional.empty())
         .or(() -> ListenerContainerControl.find(component))
-        .orElseGet(() -> new ComponentControl(component));
+        .orElseGet(() -> ofOther(name, component));
+  }
+
+  private static ComponentControl ofOther(String name, Lifecycle component) {
+    if (isContainer(component.getClass())) {
+      String type = ClassUtils.getUserClass(component).getName();
+      throw new IllegalStateException(NOT_FENCED.formatted(name, type));
+    }
+    return new ComponentControl(component);
+  }
+
+  private static boolean isContainer(@Nullable Class<?> type) {
+    return type != null
+        && (type.getName().matches(CONTAINERS)
+            || isContainer(type.getSuperclass())
+            || Stream.of(type.getInterfaces()).anyMatch(ComponentControl::isContainer));
   }
 
   final void start(Leadership granted) {

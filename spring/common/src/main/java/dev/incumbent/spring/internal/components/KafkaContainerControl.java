@@ -1,17 +1,24 @@
 package dev.incumbent.spring.internal.components;
 
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.fencing.internal.MissingHooks;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import org.aopalliance.aop.Advice;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.context.Lifecycle;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.kafka.listener.AbstractMessageListenerContainer;
 import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.DelegatingMessageListener;
 import org.springframework.kafka.listener.MessageListenerContainer;
+import org.springframework.util.ObjectUtils;
 
 /**
  * Runs the consumer threads of a Kafka listener container under the leadership. Between leaderships
@@ -27,6 +34,7 @@ final class KafkaContainerControl extends ComponentControl {
   private final AbstractMessageListenerContainer<?, ?> container;
   private final Executor threads;
   private final RejectedRecords rejected = new RejectedRecords();
+  private @Nullable Object checked;
 
   private KafkaContainerControl(
       String name, Lifecycle component, AbstractMessageListenerContainer<?, ?> container) {
@@ -93,8 +101,40 @@ final class KafkaContainerControl extends ComponentControl {
   @Override
   void doStart() {
     rejected.reset();
+    checkDeliveries(container.getContainerProperties());
     container.resume();
     super.doStart();
+  }
+
+  /** Around the whole listener, because its own error handler can swallow a rejection too. */
+  @SuppressWarnings("ReferenceEquality") // Of the listener's proxy.
+  private void checkDeliveries(ContainerProperties properties) {
+    Object listener = properties.getMessageListener();
+    if (listener == null || listener == checked || AsyncListenerAdapter.isAsync(listener)) {
+      return;
+    }
+    // Spring Kafka inspects the class of the innermost delegate, as for its observations.
+    boolean delegates = listener instanceof DelegatingMessageListener;
+    MethodInterceptor advice =
+        call ->
+            !delegates && call.getMethod().getDeclaringClass() == DelegatingMessageListener.class
+                ? listener
+                : deliver(call);
+    Advice[] own = properties.getAdviceChain();
+    if (own.length == 0) {
+      properties.setMessageListener(
+          Deliveries.proxy(listener, advice, DelegatingMessageListener.class));
+    } else {
+      // It is a proxy already, and a second one would get the application's advice again.
+      properties.setAdviceChain(ObjectUtils.addObjectToArray(own, advice, 0));
+    }
+    checked = properties.getMessageListener();
+  }
+
+  private static @Nullable Object deliver(MethodInvocation call) throws Throwable {
+    return call.getMethod().getName().equals("onMessage")
+        ? Deliveries.run(CurrentLeadership.find(), call::proceed)
+        : call.proceed();
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.incumbent.spring.internal.tasks;
 import dev.incumbent.election.internal.lineage.LeadershipScope;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.election.internal.lineage.Submission;
+import dev.incumbent.spring.internal.Requests;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -38,7 +39,9 @@ public final class AsyncLineage implements BeanPostProcessor {
             && async.getAdvice() instanceof AsyncExecutionInterceptor
             && !proxy.isFrozen()
             && proxy.indexOf(SUBMIT) < 0) {
+          proxy.addAdvisor(i + 1, new DefaultPointcutAdvisor(async.getPointcut(), Requests.RUN));
           proxy.addAdvisor(i + 1, new DefaultPointcutAdvisor(async.getPointcut(), RUN));
+          proxy.addAdvisor(i, new DefaultPointcutAdvisor(async.getPointcut(), Requests.SUBMIT));
           proxy.addAdvisor(i, new DefaultPointcutAdvisor(async.getPointcut(), SUBMIT));
         }
       }

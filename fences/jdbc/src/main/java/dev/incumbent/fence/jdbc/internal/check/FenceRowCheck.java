@@ -18,6 +18,7 @@ import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.TaskLock;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.GrantId;
+import dev.incumbent.fencing.internal.RejectedWrites;
 import dev.incumbent.fencing.internal.TimeLeft;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -78,7 +79,7 @@ public final class FenceRowCheck {
               new IdleLimit(idleMillis, unless));
     } catch (SQLException e) {
       if (SqlStates.isNoSuchTable(e)) {
-        throw FenceRefusals.noTable(config.schema()).toException();
+        throw RejectedWrites.note(FenceRefusals.noTable(config.schema()).toException());
       }
       throw SqlStates.isReadOnly(e) && dialect.canFailOver() && watched.server().isEmpty()
           ? FenceRefusals.standby(e)
@@ -171,7 +172,7 @@ public final class FenceRowCheck {
       } else {
         refusal = refusal.map(FenceRefusals::orRouted);
       }
-      RuntimeException refused = refusal.get().toException();
+      RuntimeException refused = RejectedWrites.note(refusal.get().toException());
       cause.ifPresent(refused::initCause);
       throw refused;
     }
