@@ -142,7 +142,7 @@ need_servers() {
         need_servers postgresql mariadb mysql
         need_node
         for library in pip setuptools wheel psycopg psycopg2 asyncpg pymysql django gunicorn gevent fastapi uvicorn \
-          sqlalchemy celery redis apscheduler; do
+          aiomysql sqlalchemy celery redis apscheduler; do
           from_debian "/usr/lib/python3/dist-packages/$library" "python3-$library"
         done
         from_debian redis-server redis-server

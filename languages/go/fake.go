@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// Fake provides a leadership and a run for your tests. It needs no agent.
+// Fake provides a leadership and a run for your tests. It needs no agent. Its Transaction commits
+// or rolls back an ordinary transaction, without XA.
 type Fake struct {
 	Leadership *Leadership
 	Run        *Run // set its fields as your test requires
@@ -48,7 +49,7 @@ func (f *Fake) Stop() { f.Leadership.stop() }
 // Lose ends the lease.
 func (f *Fake) Lose() { f.Leadership.update(&reply{}) }
 
-// Fenced counts the calls of Fence.
+// Fenced counts the calls of Fence and Transaction.
 func (f *Fake) Fenced() int { return int(f.fenced.Load()) }
 
 // Completed reports whether Complete has succeeded, which requires an earlier Fence.

@@ -7,6 +7,9 @@ import (
 	"fmt"
 )
 
+var errUseTransaction = errors.New("incumbent: on MySQL and MariaDB, DDL or a deadlock would end the fence " +
+	"without notice; call Transaction in place of BEGIN, Fence and COMMIT")
+
 // Tx is an open transaction, such as a *sql.Tx.
 type Tx interface {
 	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
@@ -24,7 +27,10 @@ func (f TxFunc) ExecContext(ctx context.Context, query string, _ ...any) (sql.Re
 // ErrStopped if the lease has ended, and the driver's error for a stale grant or in autocommit
 // mode. The transaction can then only roll back.
 //
-// Above READ COMMITTED, it fixes PostgreSQL's snapshot, so lock tables only at READ COMMITTED.
+// On MySQL and MariaDB, it returns an error for whatever Transaction accepts. With a *sql.Tx or a
+// TxFunc, statements after DDL or a deadlock are not fenced there.
+//
+// Above READ COMMITTED, it fixes PostgreSQL's snapshot, so run LOCK TABLE before it.
 func (l *Leadership) Fence(ctx context.Context, tx Tx) error { return l.FenceNamed(ctx, tx, "") }
 
 // FenceNamed is Fence for a campaign with several SQL fences.
@@ -33,17 +39,28 @@ func (l *Leadership) FenceNamed(ctx context.Context, tx Tx, name string) error {
 }
 
 func (l *Leadership) execute(ctx context.Context, tx Tx, name string, complete bool) error {
-	if name == "" && len(l.sql) == 1 {
-		for only := range l.sql {
-			name = only
-		}
+	name = l.fenceName(name)
+	err := errUseTransaction
+	if complete || !l.sql[name].isMySQL() || !acceptsTransaction(tx) {
+		err = l.check(ctx, tx, name, complete)
 	}
-	err := l.check(ctx, tx, name, complete)
 	if err != nil {
 		l.abort(tx, l.sql[name])
 	}
 	return err
 }
+
+// fenceName replaces an empty name with that of the only fence.
+func (l *Leadership) fenceName(name string) string {
+	if name == "" && len(l.sql) == 1 {
+		for only := range l.sql {
+			return only
+		}
+	}
+	return name
+}
+
+func (s statements) isMySQL() bool { return s.Dialect == "mysql" || s.Dialect == "mariadb" }
 
 // abort keeps a caller that ignores the error from committing, even if its context has ended.
 func (l *Leadership) abort(tx Tx, fence statements) {
@@ -59,7 +76,8 @@ func (l *Leadership) abort(tx Tx, fence statements) {
 		err = sendEach(ctx, tx, fence.AbortPrepared)
 	}
 	// On PostgreSQL, the error is what aborts the transaction.
-	if err == nil || fence.Dialect != "mysql" && fence.Dialect != "mariadb" {
+	// On MySQL, a refused connection has no transaction, or is fenced by Transaction.
+	if err == nil || !fence.isMySQL() || acceptsTransaction(tx) {
 		return
 	}
 	// The server may have ended the transaction already, so that later writes would autocommit.

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Leadership is one grant. Call Fence in each transaction, or pass Token or Grant with each write.
+// Leadership is one grant. Write inside Transaction, or pass Token or Grant with each write.
 // It is safe for concurrent use.
 type Leadership struct {
 	Token int64

@@ -83,6 +83,22 @@ import { text as readText } from "node:stream/consumers";
  */
 
 /**
+ * A connection or a pool of node-postgres or mysql2.
+ *
+ * @typedef {{query: Function, end: Function} | {query: Function, release: Function}} Database
+ */
+
+/**
+ * The connection that `transaction` passes to its work, always with the promise API.
+ *
+ * @template D
+ * @typedef {D extends {promise(): infer P} ? ConnectionOf<P>
+ *   : D extends {getConnection(): Promise<infer C>} ? C
+ *   : D extends {totalCount: number, connect(): Promise<infer C>, connect(done: never): void} ? C
+ *   : D} ConnectionOf
+ */
+
+/**
  * What a confirmation reports about the work.
  *
  * @typedef {object} Outcome
@@ -847,9 +863,9 @@ async function abortTransaction(transaction, statements, cause, log) {
     );
   } catch (error) {
     // On PostgreSQL, the error is what aborts the transaction.
-    if (dialect !== "mysql" && dialect !== "mariadb") return;
+    if (!isMysqlDialect(dialect)) return;
     // There has never been a transaction.
-    if (errnoOf(cause) === MYSQL_NO_SAVEPOINT) return;
+    if (errnoOf(cause instanceof TypeError ? error : cause) === MYSQL_NO_SAVEPOINT) return;
     // The server may have ended the transaction already, so that later writes would autocommit.
     if (isMysql2Connection(transaction)) return transaction.destroy();
     log.error(
@@ -866,8 +882,13 @@ async function abortTransaction(transaction, statements, cause, log) {
  */
 function explainPrepared(error) {
   if (error instanceof Error && errnoOf(error) === MYSQL_CANNOT_PREPARE) {
-    error.message += ". Pass the connection itself to `fence`, or call its `query`, not `execute`.";
+    error.message += ". Pass the connection to `transaction`, or call its `query`, not `execute`.";
   }
+}
+
+/** @param {string | undefined} dialect */
+function isMysqlDialect(dialect) {
+  return dialect === "mysql" || dialect === "mariadb";
 }
 
 /** @param {any} error */
@@ -911,10 +932,154 @@ function isMysql2Connection(tx) {
   return typeof tx?.destroy === "function" && typeof tx.threadId === "number";
 }
 
+/** XAER_RMFAIL and XAER_OUTSIDE. */
+const XA_CANNOT_START = [1399, 1400];
+/** XAER_NOTA and XA_RB…: the server has rolled back already. */
+const XA_IS_OVER = [1397, 1402, 1613, 1614];
+const POSTGRES_ABORTED = "25P02";
+
+/** Selects a row if an earlier message has started the transaction, in which BEGIN only warns. */
+const POSTGRES_BEGIN = "BEGIN; SELECT WHERE transaction_timestamp() <> statement_timestamp()";
+/** After an ignored error, COMMIT alone would report no failure, and roll back. */
+const POSTGRES_COMMIT =
+  "DO $$ BEGIN IF COALESCE(current_setting('incumbent.fenced', true), '') = '' THEN RAISE " +
+  "'The fenced transaction has ended early. Do not commit or roll back inside it.' " +
+  "USING ERRCODE = '25P01'; END IF; END $$; COMMIT";
+
+/** @typedef {{begin: string, commit: string[], rollback: string[]}} Script */
+
+/**
+ * MySQL and MariaDB end an ordinary transaction at DDL or a deadlock, and run later statements
+ * without the fence. In an XA transaction they reject both instead. It is never prepared, so the
+ * server rolls it back with its connection, and nothing needs recovery.
+ *
+ * @param {string | undefined} dialect a fake has none
+ * @returns {Script}
+ */
+function scriptFor(dialect) {
+  if (!dialect) return { begin: "BEGIN", commit: ["COMMIT"], rollback: ["ROLLBACK"] };
+  if (!isMysqlDialect(dialect)) {
+    return { begin: POSTGRES_BEGIN, commit: [POSTGRES_COMMIT], rollback: ["ROLLBACK"] };
+  }
+  const xid = `'incumbent-${randomUUID()}'`;
+  return {
+    begin: `XA START ${xid}`,
+    commit: [`XA END ${xid}`, `XA COMMIT ${xid} ONE PHASE`],
+    rollback: [`XA END ${xid}`, `XA ROLLBACK ${xid}`],
+  };
+}
+
+/**
+ * Whether `runInTransaction` accepts it.
+ *
+ * @param {any} database
+ */
+function isConnectionOrPool(database) {
+  return isPgClient(database) || isMysql2Connection(database) || isPool(database);
+}
+
+/** @param {any} database */
+function isPool(database) {
+  const has = (/** @type {string} */ method) => typeof database?.[method] === "function";
+  const isPgPool = has("connect") && typeof database.totalCount === "number";
+  return has("query") && has("end") && (isPgPool || has("getConnection"));
+}
+
+/**
+ * @template T
+ * @param {any} database
+ * @param {string | undefined} dialect
+ * @param {(connection: any) => void} prepare
+ * @param {(connection: any) => Promise<T>} work
+ */
+async function runInTransaction(database, dialect, prepare, work) {
+  // A fake also takes a test's stub.
+  if (!isConnectionOrPool(database) && (dialect || typeof database?.query !== "function")) {
+    throw new TypeError(
+      "`transaction` cannot start a transaction on this object. Pass a connection or a pool of " +
+        "node-postgres or mysql2. With an ORM, pass its open transaction to `fence` instead.",
+    );
+  }
+  const source = typeof database.promise === "function" ? database.promise() : database;
+  const isBorrowed = isPool(source);
+  const connection = isBorrowed ? await (source.getConnection?.() ?? source.connect()) : source;
+  const script = scriptFor(dialect);
+  let hasBegun = false;
+  try {
+    prepare(connection);
+    hasBegun = true; // After a timeout in the driver, the server may still begin.
+    const refusal = await begin(connection, script);
+    if (refusal) {
+      hasBegun = false;
+      throw refusal;
+    }
+    const result = await work(connection);
+    await sendEach((sql) => connection.query(sql), script.commit);
+    if (isBorrowed) connection.release();
+    return result;
+  } catch (error) {
+    // After a rollback, what remains of a failed `Promise.all` would write without the fence.
+    if (isBorrowed) discard(connection, true);
+    else if (hasBegun) await rollBack(connection, script);
+    throw error;
+  }
+}
+
+/**
+ * Returns an error if the connection has an open transaction, which then stays as it is.
+ *
+ * @param {any} connection
+ * @param {Script} script
+ */
+async function begin(connection, script) {
+  const message =
+    "The connection has an open transaction, so `transaction` cannot start. " +
+    "Commit or roll back first, or pass the pool.";
+  try {
+    const reply = connection.query(script.begin);
+    await sendEach(() => reply, [script.begin]);
+    const isOpen = script.begin === POSTGRES_BEGIN && (await reply)[1].rowCount > 0;
+    return isOpen ? new Error(message) : undefined;
+  } catch (/** @type {any} */ cause) {
+    if (!XA_CANNOT_START.includes(cause?.errno) && cause?.code !== POSTGRES_ABORTED) throw cause;
+    return new Error(message, { cause });
+  }
+}
+
+/**
+ * Never throws, so that the caller keeps the original error.
+ *
+ * @param {any} connection
+ * @param {Script} script
+ */
+async function rollBack(connection, script) {
+  let isOver = false;
+  // The last statement decides: after a deadlock, XA END fails.
+  for (const statement of script.rollback) {
+    isOver = await sendEach((sql) => connection.query(sql), [statement]).then(
+      () => true,
+      (error) => XA_IS_OVER.includes(error?.errno),
+    );
+  }
+  if (!isOver) discard(connection, false);
+}
+
+/**
+ * Closes the connection, so that the server rolls back, and releases the fence's lock.
+ *
+ * @param {any} connection
+ * @param {boolean} isBorrowed
+ */
+function discard(connection, isBorrowed) {
+  if (typeof connection.destroy === "function") connection.destroy();
+  else if (isBorrowed) connection.release(true);
+  else connection.end?.()?.catch(() => {});
+}
+
 /** A timer of 25 days or more would fire immediately. */
 const MAX_TIMER_MILLIS = 2 ** 30;
 
-/** One grant. Call `fence` in each transaction, or pass `token` or `grant` with each write. */
+/** One grant. Write inside `transaction`, or pass `token` or `grant` with each write. */
 export class Leadership {
   /** @type {?Reply} */
   #reply;
@@ -981,11 +1146,41 @@ export class Leadership {
   }
 
   /**
+   * Runs `work` in a fenced transaction, commits it, and returns the result of `work`. It cannot
+   * commit after a successor has started. An error rolls it back, and propagates; a connection from
+   * a pool is then closed. If the connection is lost during the commit, the outcome is unknown.
+   *
+   * Before it calls `work`, it throws an Error if the connection has an open transaction, a
+   * StoppedError if the lease has ended, and the driver's error for a stale grant.
+   *
+   * On MySQL and MariaDB this is an XA transaction. The server rejects DDL, COMMIT and every write
+   * after a deadlock, with error 1399. To retry, repeat the whole call.
+   *
+   * @template {Database} D
+   * @template T
+   * @param {D} database a pool, or a connection that nothing else uses until this call has ended
+   * @param {(connection: ConnectionOf<D>) => T | PromiseLike<T>} work
+   * @param {string} [name] selects one of several fences
+   * @returns {Promise<T>}
+   */
+  async transaction(database, work, name) {
+    this.#requireValid();
+    const prepare = (/** @type {unknown} */ it) => prepareForTermination(it, this.#log);
+    return runInTransaction(database, this._dialect(name), prepare, async (connection) => {
+      await this._send(connection, "fence", name);
+      return work(connection);
+    });
+  }
+
+  /**
    * Fences the open transaction, so that it cannot commit after a successor has started. Throws a
    * StoppedError if the lease has ended, and the driver's error for a stale grant or in autocommit
    * mode. The transaction can then only roll back.
    *
-   * Above READ COMMITTED, this fixes PostgreSQL's snapshot, so lock tables only at READ COMMITTED.
+   * On MySQL and MariaDB, it throws a TypeError for whatever `transaction` accepts. With an ORM or
+   * a function, statements after DDL or a deadlock are not fenced there.
+   *
+   * Above READ COMMITTED, this fixes PostgreSQL's snapshot, so run LOCK TABLE before it.
    *
    * @param {Transaction} transaction your library's transaction, or a function that executes SQL
    * @param {string} [name] selects one of several fences
@@ -1002,21 +1197,47 @@ export class Leadership {
    */
   async _execute(transaction, kind, name) {
     const sql = this.#findFence(name);
-    const statements = sql[kind];
     try {
       prepareForTermination(transaction, this.#log);
-      const { reason } = this.#requireValid();
-      if (kind === "complete" && (reason === "cancelled" || reason === "timeout")) {
-        throw new StoppedError(`The run cannot complete: ${reason}.`);
-      }
-      if (!statements.length) throw new Error("The job is not transactional. Set `transactional`.");
-      await sendEach(queryOf(transaction), statements);
       this.#requireValid();
+      if (kind === "fence" && isMysqlDialect(sql.dialect) && isConnectionOrPool(transaction)) {
+        throw new TypeError(
+          "On MySQL and MariaDB, DDL or a deadlock would end the fence without notice. Call " +
+            "`leadership.transaction(connection, work)` in place of BEGIN, `fence` and COMMIT.",
+        );
+      }
+      await this._send(transaction, kind, name);
     } catch (error) {
       explainPrepared(error);
       await abortTransaction(transaction, sql, error, this.#log).catch(() => {});
       throw error;
     }
+  }
+
+  /**
+   * @protected
+   * @param {Transaction} transaction
+   * @param {"fence" | "complete"} kind
+   * @param {string} [name]
+   */
+  async _send(transaction, kind, name) {
+    const statements = this.#findFence(name)[kind];
+    const { reason } = this.#requireValid();
+    if (kind === "complete" && (reason === "cancelled" || reason === "timeout")) {
+      throw new StoppedError(`The run cannot complete: ${reason}.`);
+    }
+    if (!statements.length) throw new Error("The job is not transactional. Set `transactional`.");
+    await sendEach(queryOf(transaction), statements);
+    this.#requireValid();
+  }
+
+  /**
+   * @protected
+   * @param {string} [name]
+   * @returns {string | undefined}
+   */
+  _dialect(name) {
+    return this.#findFence(name).dialect;
   }
 
   /** @param {string} [name] */
@@ -1071,7 +1292,7 @@ export class Run extends Leadership {
   }
 
   /**
-   * Records a transactional job's success in the fenced transaction. Commit afterwards.
+   * Records a transactional job's success in the fenced transaction, before its commit.
    *
    * @param {Transaction} transaction
    */
@@ -1583,7 +1804,7 @@ export class Agent {
 
 /** A run for your tests. It needs no agent and never waits. */
 export class FakeRun extends Run {
-  /** Counts the calls of `fence`. */
+  /** Counts the calls of `fence` and `transaction`. */
   fenced = 0;
   /** Set by `complete`, which requires an earlier `fence`. */
   completed = false;
@@ -1593,7 +1814,8 @@ export class FakeRun extends Run {
 
   /**
    * `sleep` returns true `stopAfter` times. `fence` executes nothing unless `bypass` is set: then
-   * it lets the transaction write to protected tables.
+   * it lets the transaction write to protected tables. `transaction` commits or rolls back an
+   * ordinary transaction, without XA.
    */
   constructor({
     job = "job",
@@ -1646,7 +1868,25 @@ export class FakeRun extends Run {
    * @param {Transaction} transaction
    * @param {"fence" | "complete"} kind
    */
-  async _execute(transaction, kind) {
+  _execute(transaction, kind) {
+    return this._send(transaction, kind);
+  }
+
+  /**
+   * @protected
+   * @override
+   */
+  _dialect() {
+    return undefined;
+  }
+
+  /**
+   * @protected
+   * @override
+   * @param {Transaction} transaction
+   * @param {"fence" | "complete"} kind
+   */
+  async _send(transaction, kind) {
     if (!this.remaining()) throw new StoppedError(`The lease of token ${this.token} has ended.`);
     if (kind === "complete") {
       if (!this.fenced) throw new Error("The transaction is not fenced. Call fence first.");

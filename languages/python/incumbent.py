@@ -26,13 +26,14 @@ import urllib.request
 import uuid
 import weakref
 from collections import deque
-from collections.abc import Awaitable, Callable, Iterable, Iterator
-from contextlib import ContextDecorator, closing, contextmanager, suppress
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterator
+from contextlib import AbstractContextManager, ContextDecorator, ExitStack, asynccontextmanager, closing, contextmanager, nullcontext, suppress
 from contextvars import Context, ContextVar, copy_context
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from functools import partial
 from http.client import HTTPException
+from types import TracebackType
 from typing import Any, Literal, Protocol, TypeVar
 
 
@@ -124,7 +125,8 @@ def _reject_unfenced_write(
         raise RuntimeError(
             "This SQLAlchemy session is fenced, but writes through a bind that is not. Also pass "
             'session.connection(bind_arguments={"mapper": YourModel}) to `fence`, or use another '
-            "session for writes that need no fence."
+            "session for writes that need no fence. On MySQL and MariaDB, pass a connection to "
+            "`transaction`, and bind the session to it."
         )
 
 
@@ -398,41 +400,42 @@ class _Connection(Protocol):
     def cursor(self) -> Any: ...
 
 
-Executor = _Cursor | _Connection | Callable[[str], Any]
+Connection = _Cursor | _Connection
+Executor = Connection | Callable[[str], Any]
 
 
 def execute(cursor: Any, statements: Iterable[str], sql: Json) -> None:
     """After a failure, the abort in `sql` keeps a caller that ignores the error from committing."""
     try:
-        _send(cursor, statements)
+        send(cursor, statements)
     except Exception:
         abort = sql.get("abort", [])
         try:
-            _send(cursor, abort[:1])
+            send(cursor, abort[:1])
             rest = abort[1:]
         except Exception:  # noqa: BLE001 - MySQL cannot prepare that statement
             rest = sql.get("abortPrepared", [])
         with suppress(Exception):
-            _send(cursor, rest)
+            send(cursor, rest)
         raise
 
 
 async def aexecute(cursor: Any, statements: Iterable[str], sql: Json) -> None:
     try:
-        await _asend(cursor, statements)
+        await asend(cursor, statements)
     except Exception:
         abort = sql.get("abort", [])
         try:
-            await _asend(cursor, abort[:1])
+            await asend(cursor, abort[:1])
             rest = abort[1:]
         except Exception:  # noqa: BLE001
             rest = sql.get("abortPrepared", [])
         with suppress(Exception):
-            await _asend(cursor, rest)
+            await asend(cursor, rest)
         raise
 
 
-def _send(cursor: Any, statements: Iterable[str]) -> None:
+def send(cursor: Any, statements: Iterable[str]) -> None:
     # One call each: that is how the database detects autocommit.
     for statement in statements:
         if inspect.isawaitable(result := _submit(cursor, statement)):
@@ -441,21 +444,33 @@ def _send(cursor: Any, statements: Iterable[str]) -> None:
             raise TypeError("The cursor is asynchronous. Await afence or acomplete instead.")
 
 
-async def _asend(cursor: Any, statements: Iterable[str]) -> None:
+async def asend(cursor: Any, statements: Iterable[str]) -> None:
+    if _executes_through_async_cursor(cursor):
+        opened = cursor.cursor()
+        async with await opened if inspect.iscoroutine(opened) else opened as it:
+            return await asend(it, statements)
     for statement in statements:
         if not inspect.isawaitable(result := _submit(cursor, statement)):
             raise TypeError("The cursor is synchronous. Call fence or complete instead.")
         await result
 
 
+def _executes_through_async_cursor(target: object) -> bool:
+    """The connections of MySQL's asynchronous drivers have no `execute`."""
+    return (
+        hasattr(target, "__aenter__")
+        and hasattr(target, "cursor")
+        and not hasattr(target, "execute")
+    )
+
+
 def _submit(target: Any, statement: str) -> Any:
     """Recognizes a library without importing it. The result of an asynchronous one is awaitable."""
-    sqlalchemy = _sqlalchemy_bases(target)
-    if sqlalchemy & _SQLALCHEMY_TRANSACTIONS:
+    if is_sqlalchemy(target):
         _guard_binds(target)
         text = sys.modules["sqlalchemy"].text(statement.replace(":", r"\:"))
         return target.execute(text.execution_options(**{FENCE_OPTION: True}))
-    if sqlalchemy & _SQLALCHEMY_FACTORIES or isinstance(target, type):
+    if _sqlalchemy_bases(target) & _SQLALCHEMY_FACTORIES or isinstance(target, type):
         raise _unsupported(target)
     if hasattr(target, "execute"):
         return target.execute(statement)
@@ -468,6 +483,16 @@ def _submit(target: Any, statement: str) -> Any:
         with closing(cursor):
             return cursor.execute(statement)
     raise _unsupported(target)
+
+
+def is_sqlalchemy(value: object) -> bool:
+    """Whether it is one of SQLAlchemy's connections or sessions."""
+    return bool(_sqlalchemy_bases(value) & _SQLALCHEMY_TRANSACTIONS)
+
+
+def unscoped(target: Any) -> Any:
+    is_scoped = _sqlalchemy_bases(target) & {"scoped_session", "async_scoped_session"}
+    return target() if is_scoped else target
 
 
 def _sqlalchemy_bases(value: object) -> set[str]:
@@ -496,8 +521,7 @@ def _is_unexecuted(result: object) -> bool:
 
 
 def _guard_binds(target: Any) -> None:
-    if _sqlalchemy_bases(target) & {"scoped_session", "async_scoped_session"}:
-        target = target()
+    target = unscoped(target)
     if "Session" in _sqlalchemy_bases(session := getattr(target, "sync_session", target)):
         watch_session(session)
     elif connection := getattr(target, "sync_connection", target):
@@ -505,17 +529,19 @@ def _guard_binds(target: Any) -> None:
 
 
 def _unsupported(target: object) -> TypeError:
+    return TypeError(
+        f"{type_name(target)} cannot execute SQL in your transaction. Pass the transaction's "
+        "connection, cursor or SQLAlchemy session, or a function that executes one statement in it."
+    )
+
+
+def type_name(target: object) -> str:
     """Names only the type, because a connection's text can contain a password."""
     if isinstance(target, type):
-        what = f"The class {target.__name__}"
-    elif inspect.isfunction(target) or inspect.ismethod(target):
-        what = f"The function {target.__name__}"
-    else:
-        what = f"An object of type {type(target).__name__}"
-    return TypeError(
-        f"{what} cannot execute SQL in your transaction. Pass the transaction's connection, "
-        "cursor or SQLAlchemy session, or a function that executes one statement in it."
-    )
+        return f"The class {target.__name__}"
+    if inspect.isfunction(target) or inspect.ismethod(target):
+        return f"The function {target.__name__}"
+    return f"An object of type {type(target).__name__}"
 
 
 # _errors.py
@@ -651,6 +677,371 @@ def _ignoring_errors() -> Iterator[None]:
         log(logging.DEBUG, "Django's stale connections were not closed", exc_info=True)
 
 
+# _transaction.py
+# Starts and ends the transaction of `Leadership.transaction` in each database library.
+#
+# MySQL and MariaDB end an ordinary transaction at DDL or a deadlock, and run later statements without
+# the fence. In an XA transaction they reject both instead. It is never prepared, so the server rolls
+# it back with its connection, and nothing needs recovery.
+
+XA_DIALECTS = ("mysql", "mariadb")
+
+_XA_CANNOT_START = (1399, 1400)  # XAER_RMFAIL and XAER_OUTSIDE
+# XAER_NOTA, XA_RB… and a lost connection: the server has rolled back already.
+_XA_IS_OVER = (1397, 1402, 1613, 1614, 2006, 2013)
+_POSTGRES_OPEN = (1, 2, 3)  # libpq's ACTIVE, INTRANS and INERROR
+
+# After an ignored error, COMMIT would report no failure, and roll back.
+_POSTGRES_CHECK = (
+    "DO $$ BEGIN IF COALESCE(current_setting('incumbent.fenced', true), '') = '' THEN RAISE "
+    "'The fenced transaction has ended early. Do not commit or roll back inside it.' "
+    "USING ERRCODE = '25P01'; END IF; END $$"
+)
+_ALREADY_OPEN = (
+    "The connection has an open transaction, so `transaction` cannot start. Commit or roll back "
+    "first, even after a read, and do not call it inside `atomic` or `begin`."
+)
+_ROLLED_BACK = (
+    "The transaction was rolled back inside the block, so nothing is committed. Let errors "
+    "propagate out of the block."
+)
+
+
+class Transaction:
+    """The context manager that `Leadership.transaction` returns. A fake has no dialect."""
+
+    def __init__(
+        self, target: Any, dialect: str | None, fence: Callable[[], Iterable[str]]
+    ) -> None:
+        self._target, self._dialect, self._fence = target, dialect, fence
+        self._scope: Any = None
+
+    def __enter__(self) -> None:
+        self._scope = self._run(unscoped(self._target))
+        self._scope.__enter__()
+
+    def __exit__(
+        self,
+        kind: type[BaseException] | None,
+        error: BaseException | None,
+        trace: TracebackType | None,
+    ) -> bool | None:
+        with _keeping(error):
+            return bool(self._scope.__exit__(kind, error, trace))
+        return False
+
+    async def __aenter__(self) -> None:
+        self._scope = self._arun(unscoped(self._target))
+        await self._scope.__aenter__()
+
+    async def __aexit__(
+        self,
+        kind: type[BaseException] | None,
+        error: BaseException | None,
+        trace: TracebackType | None,
+    ) -> bool | None:
+        with _keeping(error):
+            return bool(await self._scope.__aexit__(kind, error, trace))
+        return False
+
+    def __del__(self) -> None:
+        if self._scope is None:
+            log(logging.ERROR, "`transaction` was called without `with`, and has fenced nothing")
+
+    @contextmanager
+    def _run(self, target: Any) -> Iterator[None]:
+        connection, script = _require_connection(target), _script_for(self._dialect)
+        if _is_asynchronous(connection):
+            raise TypeError("The connection is asynchronous. Use `async with` instead.")
+        scope: Callable[[Any, _Script], AbstractContextManager[None]]
+        if is_sqlalchemy(connection):
+            scope = _in_sqlalchemy
+        elif _is_django(connection):
+            scope = _in_django
+        else:
+            scope = _in_xa if script.xid else _in_driver
+        with scope(connection, script):
+            send(connection, self._fence())
+            yield
+
+    @asynccontextmanager
+    async def _arun(self, target: Any) -> AsyncIterator[None]:
+        connection, script = _require_connection(target), _script_for(self._dialect)
+        if not _is_asynchronous(connection):
+            raise TypeError("The connection is synchronous. Use `with` instead.")
+        if is_sqlalchemy(connection):
+            async with _in_async_sqlalchemy(connection, self._run):
+                yield
+        else:
+            async with (_in_async_xa if script.xid else _in_async_driver)(connection, script):
+                await asend(connection, self._fence())
+                yield
+
+
+def _keeping(error: BaseException | None) -> AbstractContextManager[None]:
+    """A library's rollback on a lost connection must not replace the block's own error."""
+    return nullcontext() if error is None else suppress(Exception)
+
+
+@dataclass(frozen=True)
+class _Script:
+    """What a database needs besides the library's own start and end of a transaction."""
+
+    xid: str = ""
+    commit: tuple[str, ...] = ()
+    is_fake: bool = False
+
+
+def _script_for(dialect: str | None) -> _Script:
+    if dialect in XA_DIALECTS:
+        xid = f"'incumbent-{uuid.uuid4().hex}'"
+        return _Script(xid, (f"XA END {xid}", f"XA COMMIT {xid} ONE PHASE"))
+    return _Script(is_fake=True) if dialect is None else _Script(commit=(_POSTGRES_CHECK,))
+
+
+def find_connection(target: Any) -> Any:
+    """What `transaction` would run on, or None. A pool or a function has no single connection."""
+    if isinstance(target, type):
+        return None
+    if is_sqlalchemy(target) or _is_django(target) or _is_asyncpg(target):
+        return target
+    if _is_django(django := getattr(target, "db", None)):
+        return django
+    if hasattr(target, "cursor") and hasattr(target, "commit"):
+        # A connection of SQLAlchemy's pool hides the driver's `info`.
+        is_pooled = type(target).__module__.startswith("sqlalchemy.")
+        return target.dbapi_connection if is_pooled else target
+    if hasattr(target, "execute") and hasattr(target, "fetchone"):
+        return getattr(target, "connection", None) or target
+    return None
+
+
+def _require_connection(target: Any) -> Any:
+    if (connection := find_connection(target)) is None:
+        raise _not_a_connection(target)
+    return connection
+
+
+def _not_a_connection(target: object) -> TypeError:
+    return TypeError(
+        f"{type_name(target)} cannot start a transaction. Pass a connection of psycopg, asyncpg, "
+        "a MySQL driver or Django, or a SQLAlchemy connection or session. With any other library, "
+        "start the transaction yourself, and call `fence`."
+    )
+
+
+def _is_django(value: object) -> bool:
+    return isinstance(getattr(value, "in_atomic_block", None), bool)
+
+
+def _is_asyncpg(value: object) -> bool:
+    return type(value).__module__.startswith("asyncpg.") and hasattr(value, "is_in_transaction")
+
+
+def _is_asynchronous(connection: Any) -> bool:
+    return (
+        _is_asyncpg(connection)
+        or inspect.iscoroutinefunction(getattr(connection, "commit", None))
+        or (hasattr(connection, "__aenter__") and not hasattr(connection, "__enter__"))
+    )
+
+
+@contextmanager
+def _in_sqlalchemy(target: Any, script: _Script) -> Iterator[None]:
+    """Ends XA in SQLAlchemy's events, because it flushes, runs hooks and rolls back by itself."""
+    sqlalchemy = sys.modules["sqlalchemy"]
+    # A session that routes by statement must give us the bind that it gives to the fence.
+    route = {"clause": sqlalchemy.text("SELECT 1")}
+    bind = target.get_bind(**route) if hasattr(target, "get_bind") else target
+    # A test's session may join the transaction that the test rolls back.
+    is_joined = is_sqlalchemy(bind) and bind.in_transaction() and not script.is_fake
+    if target.in_transaction() or is_joined:
+        raise RuntimeError(_ALREADY_OPEN)
+    is_in_xa = is_committed = False
+
+    def commit(connection: Any) -> None:
+        nonlocal is_committed
+        try:
+            for statement in script.commit:
+                connection.exec_driver_sql(statement)
+        except BaseException:
+            # After a failed commit, SQLAlchemy sends no rollback.
+            roll_back(connection)
+            with suppress(Exception):
+                connection.connection.rollback()
+            raise
+        is_committed = True
+
+    def roll_back(connection: Any) -> None:
+        if is_in_xa and not connection.invalidated:
+            _roll_back_xa(connection.connection, script.xid, connection.invalidate)
+
+    with ExitStack() as listeners, target.begin():
+        connection = target if bind is target else target.connection(bind_arguments=route)
+        for event, listener in ("commit", commit), ("rollback", roll_back):
+            sqlalchemy.event.listen(connection, event, listener)
+            listeners.callback(sqlalchemy.event.remove, connection, event, listener)
+        if script.xid:
+            _start_xa(target, script.xid)
+            is_in_xa = True
+        yield
+    if not is_committed and not script.is_fake:
+        raise RuntimeError(_ROLLED_BACK)
+
+
+@asynccontextmanager
+async def _in_async_sqlalchemy(target: Any, run: Callable[[Any], Any]) -> AsyncIterator[None]:
+    scope = await target.run_sync(run)
+    await target.run_sync(lambda _: scope.__enter__())
+    try:
+        yield
+    except BaseException:
+        failure = sys.exc_info()
+        await target.run_sync(lambda _: scope.__exit__(*failure))
+        raise
+    await target.run_sync(lambda _: scope.__exit__(None, None, None))
+
+
+@contextmanager
+def _in_django(connection: Any, script: _Script) -> Iterator[None]:
+    """Without `atomic`, the ORM would commit its own blocks, and run `on_commit` too early."""
+    if not connection.get_autocommit() and not script.is_fake:
+        raise RuntimeError(_ALREADY_OPEN)
+    # A durable block rejects any outer one but that of a TestCase.
+    atomic = importlib.import_module("django.db.transaction").atomic
+    with atomic(connection.alias, durable=True):
+        if script.xid:
+            _start_xa(connection, script.xid)
+        try:
+            yield
+            if connection.needs_rollback:
+                raise RuntimeError(_ROLLED_BACK)
+            send(connection, script.commit)
+        except BaseException:
+            if script.xid:  # After an error, Django's own cursors execute nothing.
+                _roll_back_xa(connection.connection, script.xid, connection.close)
+            raise
+
+
+@contextmanager
+def _in_driver(connection: Any, script: _Script) -> Iterator[None]:
+    _require_idle(connection, script)
+    if any(base.__module__.partition(".")[0] == "psycopg" for base in type(connection).__mro__):
+        with connection.transaction():
+            yield
+            send(connection, script.commit)
+        return
+    # In autocommit mode, psycopg2's `commit` and `rollback` do nothing.
+    is_autocommit = getattr(connection, "get_autocommit", lambda: None)() is True
+    is_autocommit |= getattr(connection, "autocommit", None) is True
+    try:
+        send(connection, ["BEGIN"] if is_autocommit else [])
+        yield
+        send(connection, [*script.commit, "COMMIT"] if is_autocommit else script.commit)
+        connection.commit()
+    except BaseException:
+        with suppress(Exception):
+            send(connection, ["ROLLBACK"] if is_autocommit else [])
+            connection.rollback()
+        raise
+
+
+@asynccontextmanager
+async def _in_async_driver(connection: Any, script: _Script) -> AsyncIterator[None]:
+    _require_idle(connection, script)
+    if hasattr(connection, "transaction"):
+        async with connection.transaction():
+            yield
+            await asend(connection, script.commit)
+        return
+    await asend(connection, ["BEGIN"])  # a fake on MySQL
+    try:
+        yield
+    except BaseException:
+        with suppress(Exception):
+            await connection.rollback()
+        raise
+    await connection.commit()
+
+
+def _require_idle(connection: Any, script: _Script) -> None:
+    status = getattr(getattr(connection, "info", None), "transaction_status", None)
+    if _is_asyncpg(connection):
+        is_open = connection.is_in_transaction()
+    elif status is None and not script.is_fake:
+        raise _not_a_connection(connection)
+    else:
+        is_open = status in _POSTGRES_OPEN
+    if is_open:
+        raise RuntimeError(_ALREADY_OPEN)
+
+
+@contextmanager
+def _in_xa(connection: Any, script: _Script) -> Iterator[None]:
+    _start_xa(connection, script.xid)
+    try:
+        yield
+        send(connection, script.commit)
+    except BaseException:
+        _roll_back_xa(connection, script.xid, connection.close)
+        raise
+
+
+@asynccontextmanager
+async def _in_async_xa(connection: Any, script: _Script) -> AsyncIterator[None]:
+    with _explaining_open_transaction():
+        await asend(connection, [f"XA START {script.xid}"])
+    try:
+        yield
+        await asend(connection, script.commit)
+    except BaseException:
+        is_in_xa = True  # also if the rollback is cancelled
+        try:
+            with suppress(Exception):
+                await asend(connection, [f"XA END {script.xid}"])
+            await asend(connection, [f"XA ROLLBACK {script.xid}"])
+            is_in_xa = False
+        except Exception as error:  # noqa: BLE001
+            is_in_xa = _mysql_code(error) not in _XA_IS_OVER
+        finally:
+            with suppress(Exception):
+                if is_in_xa and inspect.isawaitable(closed := connection.close()):
+                    await closed
+        raise
+
+
+def _start_xa(target: Any, xid: str) -> None:
+    with _explaining_open_transaction():
+        send(target, [f"XA START {xid}"])
+
+
+def _roll_back_xa(connection: Any, xid: str, close: Callable[[], object]) -> None:
+    """Raises no error of its own. A connection that stays in XA would keep the fence's lock."""
+    with suppress(Exception):  # After a deadlock, only the rollback succeeds.
+        send(connection, [f"XA END {xid}"])
+    try:
+        send(connection, [f"XA ROLLBACK {xid}"])
+    except Exception as error:  # noqa: BLE001 - the caller raises the original error
+        # PyMySQL has closed a lost connection, and raises an error at the second `close`.
+        if _mysql_code(error) not in _XA_IS_OVER and getattr(connection, "open", True):
+            with suppress(Exception):
+                close()
+
+
+@contextmanager
+def _explaining_open_transaction() -> Iterator[None]:
+    try:
+        yield
+    except Exception as error:
+        if _mysql_code(error) in _XA_CANNOT_START:
+            raise RuntimeError(_ALREADY_OPEN) from error
+        raise
+
+
+def _mysql_code(error: BaseException | None) -> object:
+    return next(iter(getattr(getattr(error, "orig", error), "args", ())), None)
+
+
 # _http.py
 # Calls to the agent.
 
@@ -737,7 +1128,7 @@ NOT_RENEWED = "The agent could not renew it. Check the agent's log and its coord
 
 
 class Leadership:
-    """One grant. Call `fence` in each transaction, or pass `token` or `grant` with each write.
+    """One grant. Write inside `transaction`, or pass `token` or `grant` with each write.
 
     Thread-safe. In a forked child it is never valid, but `token` and `grant` can be read.
     """
@@ -810,6 +1201,23 @@ class Leadership:
         if self.should_stop():
             raise StoppedError(f"The work under token {self.token} must stop.")
 
+    def transaction(self, connection: Connection, name: str | None = None) -> Transaction:
+        """Runs a `with` or `async with` block in a fenced transaction, and commits it.
+
+        It cannot commit after a successor has started. An error in the block rolls it back, and
+        propagates. If the connection is lost during the commit, the outcome is unknown.
+
+        `connection` is a driver's or Django's connection or cursor, or a SQLAlchemy connection or
+        session. `name` selects one of several fences. A session is fenced as by `fence`.
+
+        Before the block, it raises RuntimeError if a transaction is open, StoppedError if the lease
+        has ended, and the driver's error for a stale grant.
+
+        On MySQL and MariaDB this is an XA transaction. The server rejects DDL, `commit()` and every
+        write after a deadlock, with error 1399. To retry, repeat the whole block.
+        """
+        return Transaction(connection, self._dialect(name), lambda: self._statements("fence", name))
+
     def fence(self, cursor: Executor, name: str | None = None) -> None:
         """Fences the open transaction, so that it cannot commit after a successor has started.
 
@@ -820,31 +1228,50 @@ class Leadership:
         autocommit mode. The transaction can then only roll back. Raises TypeError for any other
         kind of `cursor`.
 
+        On MySQL and MariaDB, it raises TypeError for whatever `transaction` accepts. With a
+        function, statements after DDL or a deadlock are not fenced there.
+
         A session is fenced on its default bind. Until its transaction ends, a flush or a write
         through another bind raises RuntimeError, unless you fence that connection too.
 
-        Above READ COMMITTED, it fixes PostgreSQL's snapshot, so lock tables only at READ COMMITTED.
+        Above READ COMMITTED, it fixes PostgreSQL's snapshot, so run LOCK TABLE before it.
         """
-        execute(cursor, self._statements("fence", name), self._find_sql(name))
+        execute(cursor, self._fence_statements(cursor, name), self._find_sql(name))
 
     async def afence(self, cursor: Executor, name: str | None = None) -> None:
         """Like `fence`, for an asynchronous driver."""
-        await aexecute(cursor, self._statements("fence", name), self._find_sql(name))
+        await aexecute(cursor, self._fence_statements(cursor, name), self._find_sql(name))
+
+    def _fence_statements(self, cursor: Executor, name: str | None) -> Iterator[str]:
+        is_mysql = self._find_sql(name).get("dialect") in XA_DIALECTS
+        if is_mysql and find_connection(cursor) is not None:
+            raise TypeError(
+                "On MySQL and MariaDB, DDL or a deadlock would end the fence without notice. Write "
+                "`with leadership.transaction(connection):` in place of `fence` and your own "
+                "transaction."
+            )
+        yield from self._statements("fence", name)
+
+    def _dialect(self, name: str | None) -> str | None:
+        return str(self._require_sql(name).get("dialect"))
 
     def _find_sql(self, name: str | None) -> Json:
         found = [sql for key, sql in self._sql.items() if name in (None, key)]
         return found[0] if len(found) == 1 else {}
 
-    def _statements(self, kind: str, name: str | None) -> Iterator[str]:
+    def _require_sql(self, name: str | None) -> Json:
         self._require_valid()
         if not (sql := self._find_sql(name)):
             raise ValueError(
                 f"The SQL fences of this leadership are {list(self._sql)}. "
                 "Campaign with a PostgreSQL or MySQL fence, and name it if there are several."
             )
-        if not sql[kind]:
+        return sql
+
+    def _statements(self, kind: str, name: str | None) -> Iterator[str]:
+        if not (statements := self._require_sql(name)[kind]):
             raise ValueError("The job is not transactional. Set transactional=True.")
-        yield from sql[kind]
+        yield from statements
         self._require_valid()
 
     def _require_valid(self) -> None:
@@ -898,7 +1325,7 @@ class Run(Leadership):
         self._lacks_completion = self._is_transactional
 
     def complete(self, cursor: Executor) -> None:
-        """Records a transactional job's success in the fenced transaction. Commit afterwards."""
+        """Records a transactional job's success in the fenced transaction, before its commit."""
         execute(cursor, self._completion(), self._find_sql(None))
 
     async def acomplete(self, cursor: Executor) -> None:
@@ -1212,8 +1639,10 @@ def failure(leadership: Leadership, error: BaseException) -> Json:
 class FakeLeadership(Leadership):
     """A leadership for your tests. It needs no agent and never waits.
 
-    `should_stop` is false `stop_after` times. `fenced` counts the calls of `fence`, which executes
-    nothing unless `bypass` is set: then it lets the transaction write to protected tables.
+    `should_stop` is false `stop_after` times. `fenced` counts the calls of `fence` and
+    `transaction`. The fence executes nothing unless `bypass` is set: then it lets the transaction
+    write to protected tables. `transaction` commits or rolls back an ordinary transaction, without
+    XA. It joins that of a Django TestCase, or of the connection to which a session is bound.
     """
 
     def __init__(self, *, token: int = 1, stop_after: float = math.inf, bypass: bool = False):
@@ -1239,6 +1668,9 @@ class FakeLeadership(Leadership):
 
     async def ashould_stop(self, wait: float = 0) -> bool:
         return await super().ashould_stop()
+
+    def _dialect(self, name: str | None) -> None:
+        self._require_valid()
 
     def _statements(self, kind: str, name: str | None) -> Iterator[str]:
         self._require_valid()

@@ -11,6 +11,7 @@ import (
 	"context"
 	"crypto/rand"
 	"database/sql"
+	"database/sql/driver"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -21,6 +22,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"reflect"
 	"regexp"
 	"runtime/debug"
 	"strings"
@@ -374,7 +376,8 @@ func firstNonEmpty(values ...string) string {
 	return ""
 }
 
-// Fake provides a leadership and a run for your tests. It needs no agent.
+// Fake provides a leadership and a run for your tests. It needs no agent. Its Transaction commits
+// or rolls back an ordinary transaction, without XA.
 type Fake struct {
 	Leadership *Leadership
 	Run        *Run // set its fields as your test requires
@@ -413,7 +416,7 @@ func (f *Fake) Stop() { f.Leadership.stop() }
 // Lose ends the lease.
 func (f *Fake) Lose() { f.Leadership.update(&reply{}) }
 
-// Fenced counts the calls of Fence.
+// Fenced counts the calls of Fence and Transaction.
 func (f *Fake) Fenced() int { return int(f.fenced.Load()) }
 
 // Completed reports whether Complete has succeeded, which requires an earlier Fence.
@@ -434,6 +437,9 @@ func (f *Fake) execute(ctx context.Context, tx Tx, complete bool) (err error) {
 	return err
 }
 
+var errUseTransaction = errors.New("incumbent: on MySQL and MariaDB, DDL or a deadlock would end the fence " +
+	"without notice; call Transaction in place of BEGIN, Fence and COMMIT")
+
 // Tx is an open transaction, such as a *sql.Tx.
 type Tx interface {
 	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
@@ -451,7 +457,10 @@ func (f TxFunc) ExecContext(ctx context.Context, query string, _ ...any) (sql.Re
 // ErrStopped if the lease has ended, and the driver's error for a stale grant or in autocommit
 // mode. The transaction can then only roll back.
 //
-// Above READ COMMITTED, it fixes PostgreSQL's snapshot, so lock tables only at READ COMMITTED.
+// On MySQL and MariaDB, it returns an error for whatever Transaction accepts. With a *sql.Tx or a
+// TxFunc, statements after DDL or a deadlock are not fenced there.
+//
+// Above READ COMMITTED, it fixes PostgreSQL's snapshot, so run LOCK TABLE before it.
 func (l *Leadership) Fence(ctx context.Context, tx Tx) error { return l.FenceNamed(ctx, tx, "") }
 
 // FenceNamed is Fence for a campaign with several SQL fences.
@@ -460,17 +469,28 @@ func (l *Leadership) FenceNamed(ctx context.Context, tx Tx, name string) error {
 }
 
 func (l *Leadership) execute(ctx context.Context, tx Tx, name string, complete bool) error {
-	if name == "" && len(l.sql) == 1 {
-		for only := range l.sql {
-			name = only
-		}
+	name = l.fenceName(name)
+	err := errUseTransaction
+	if complete || !l.sql[name].isMySQL() || !acceptsTransaction(tx) {
+		err = l.check(ctx, tx, name, complete)
 	}
-	err := l.check(ctx, tx, name, complete)
 	if err != nil {
 		l.abort(tx, l.sql[name])
 	}
 	return err
 }
+
+// fenceName replaces an empty name with that of the only fence.
+func (l *Leadership) fenceName(name string) string {
+	if name == "" && len(l.sql) == 1 {
+		for only := range l.sql {
+			return only
+		}
+	}
+	return name
+}
+
+func (s statements) isMySQL() bool { return s.Dialect == "mysql" || s.Dialect == "mariadb" }
 
 // abort keeps a caller that ignores the error from committing, even if its context has ended.
 func (l *Leadership) abort(tx Tx, fence statements) {
@@ -486,7 +506,8 @@ func (l *Leadership) abort(tx Tx, fence statements) {
 		err = sendEach(ctx, tx, fence.AbortPrepared)
 	}
 	// On PostgreSQL, the error is what aborts the transaction.
-	if err == nil || fence.Dialect != "mysql" && fence.Dialect != "mariadb" {
+	// On MySQL, a refused connection has no transaction, or is fenced by Transaction.
+	if err == nil || !fence.isMySQL() || acceptsTransaction(tx) {
 		return
 	}
 	// The server may have ended the transaction already, so that later writes would autocommit.
@@ -1015,7 +1036,7 @@ func (detachedContext) Deadline() (time.Time, bool) { return time.Time{}, false 
 func (detachedContext) Done() <-chan struct{}       { return nil }
 func (detachedContext) Err() error                  { return nil }
 
-// Leadership is one grant. Call Fence in each transaction, or pass Token or Grant with each write.
+// Leadership is one grant. Write inside Transaction, or pass Token or Grant with each write.
 // It is safe for concurrent use.
 type Leadership struct {
 	Token int64
@@ -1345,4 +1366,217 @@ func (c Client) supervise(ctx context.Context, label string, work func() error) 
 // logRejection also reaches an application that discards the result of its goroutine.
 func (c Client) logRejection(label string, err error) {
 	c.errorf("the %s was rejected, and does not run: %s", label, strings.TrimPrefix(err.Error(), "incumbent: "))
+}
+
+const (
+	// postgresBegin selects a row if an earlier message has started the transaction, in which BEGIN
+	// only warns.
+	postgresBegin = "BEGIN; SELECT WHERE transaction_timestamp() <> statement_timestamp()"
+	alreadyOpen   = "incumbent: the connection has an open transaction, so Transaction cannot start; " +
+		"commit or roll back first, or pass the *sql.DB"
+)
+
+// Database is a *sql.DB, a type that embeds one, or a *sql.Conn.
+type Database interface {
+	Tx
+	PingContext(ctx context.Context) error
+}
+
+type connectionPool interface {
+	Conn(ctx context.Context) (*sql.Conn, error)
+	Stats() sql.DBStats
+}
+
+// TransactionFunc runs statements in a fenced transaction. Use its ctx for each of them, and close
+// their rows.
+type TransactionFunc func(ctx context.Context, conn *sql.Conn) error
+
+// Transaction runs work in a fenced transaction, and commits it. It cannot commit after a successor
+// has started. It rolls back if work returns an error or panics, or if ctx has ended; a
+// connection from a pool is then closed. If the connection is lost during the commit, the outcome
+// is unknown.
+//
+// Before it calls work, it returns an error if the connection has an open transaction, ErrStopped
+// if the lease has ended, and the driver's error for a stale grant.
+//
+// On MySQL and MariaDB this is an XA transaction. The server rejects DDL, COMMIT and every write
+// after a deadlock, with error 1399. To retry, repeat the whole call.
+func (l *Leadership) Transaction(ctx context.Context, db Database, work TransactionFunc) error {
+	return l.TransactionNamed(ctx, db, "", work)
+}
+
+// TransactionNamed is Transaction for a campaign with several SQL fences.
+func (l *Leadership) TransactionNamed(ctx context.Context, db Database, name string, work TransactionFunc) error {
+	name = l.fenceName(name)
+	script, err := l.scriptFor(name)
+	if err != nil {
+		return err
+	}
+	conn, err := script.startOn(ctx, db)
+	if err != nil {
+		return err
+	}
+	_, isBorrowed := db.(connectionPool)
+	if isBorrowed {
+		defer conn.Close()
+	}
+	isCommitted := false
+	defer func() {
+		switch {
+		case isCommitted:
+		case isBorrowed && l.fake == nil:
+			discard(conn) // The work may have left rows unread, or goroutines that still write.
+		default:
+			script.rollBack(conn)
+		}
+	}()
+	if err := l.runFenced(ctx, conn, name, work); err != nil {
+		return err
+	}
+	// As with a *sql.Tx, the commit cannot be cancelled, which would leave its outcome unknown.
+	ctx = detachedContext{ctx}
+	if script.begin == postgresBegin {
+		err = l.requireFenced(ctx, conn)
+	}
+	if err == nil {
+		err = sendEach(ctx, conn, script.commit)
+	}
+	isCommitted = err == nil
+	return err
+}
+
+// requireFenced precedes PostgreSQL's COMMIT, which reports no failure after an ignored error. It
+// reads a value because lib/pq could take the rest of unread rows for the reply to a statement.
+func (l *Leadership) requireFenced(ctx context.Context, conn *sql.Conn) error {
+	var grant sql.NullString
+	err := conn.QueryRowContext(ctx, "SELECT current_setting('incumbent.fenced', true)").Scan(&grant)
+	if err == nil && grant.String != l.Grant {
+		return errors.New("incumbent: the fenced transaction has ended early; do not commit or roll back inside it")
+	}
+	return err
+}
+
+func (l *Leadership) runFenced(ctx context.Context, conn *sql.Conn, name string, work TransactionFunc) error {
+	// Its end closes the rows that work leaves open, and stops the statements of its goroutines.
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	ctx = workContext{ctx, l}
+	if err := l.check(ctx, conn, name, false); err != nil {
+		return err
+	}
+	if err := work(ctx, conn); err != nil {
+		return err
+	}
+	return ctx.Err()
+}
+
+func acceptsTransaction(tx Tx) bool {
+	_, isConn := tx.(*sql.Conn)
+	_, isPool := tx.(connectionPool)
+	return isConn || isPool
+}
+
+type transactionScript struct {
+	begin            string
+	commit, rollback []string
+}
+
+// scriptFor uses XA on MySQL and MariaDB. They end an ordinary transaction at DDL or a deadlock,
+// and run later statements without the fence. In an XA transaction they reject both instead. It is
+// never prepared, so the server rolls it back with its connection, and nothing needs recovery.
+func (l *Leadership) scriptFor(name string) (transactionScript, error) {
+	if l.Remaining() == 0 {
+		return transactionScript{}, ErrStopped
+	}
+	if l.fake != nil {
+		return transactionScript{"BEGIN", []string{"COMMIT"}, []string{"ROLLBACK"}}, nil
+	}
+	if _, err := (reply{SQL: l.sql}).queries(name, false); err != nil {
+		return transactionScript{}, err
+	}
+	if !l.sql[name].isMySQL() {
+		return transactionScript{postgresBegin, []string{"COMMIT"}, []string{"ROLLBACK"}}, nil
+	}
+	id, err := newRequestID()
+	xid := "'incumbent-" + id + "'"
+	return transactionScript{
+		begin:    "XA START " + xid,
+		commit:   []string{"XA END " + xid, "XA COMMIT " + xid + " ONE PHASE"},
+		rollback: []string{"XA END " + xid, "XA ROLLBACK " + xid},
+	}, err
+}
+
+func (s transactionScript) startOn(ctx context.Context, db Database) (*sql.Conn, error) {
+	if conn, ok := db.(*sql.Conn); ok {
+		return conn, s.start(ctx, conn)
+	}
+	pool, ok := db.(connectionPool)
+	if !ok {
+		return nil, fmt.Errorf("incumbent: Transaction cannot start on a %T; pass a *sql.DB or a *sql.Conn", db)
+	}
+	// As with BeginTx, an idle connection that the server has closed is no error.
+	for stale := pool.Stats().Idle; ; stale-- {
+		conn, err := pool.Conn(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if err = s.start(ctx, conn); err == nil {
+			return conn, nil
+		}
+		discard(conn)
+		if stale == 0 || !errors.Is(err, driver.ErrBadConn) {
+			return nil, err
+		}
+	}
+}
+
+// start leaves an open transaction as it is.
+func (s transactionScript) start(ctx context.Context, conn *sql.Conn) error {
+	result, err := conn.ExecContext(ctx, s.begin)
+	if hasMySQLCode(err, 1399, 1400) { // XAER_RMFAIL and XAER_OUTSIDE
+		return fmt.Errorf("%s: %w", alreadyOpen, err)
+	}
+	if err != nil || s.begin != postgresBegin {
+		return err
+	}
+	if rows, _ := result.RowsAffected(); rows > 0 {
+		return errors.New(alreadyOpen)
+	}
+	return nil
+}
+
+// rollBack reports nothing, so that the caller keeps the original error.
+func (s transactionScript) rollBack(conn *sql.Conn) {
+	ctx, cancel := context.WithTimeout(context.Background(), maxWait)
+	defer cancel()
+	var err error
+	for _, query := range s.rollback { // The last one decides: after a deadlock, XA END fails.
+		_, err = conn.ExecContext(ctx, query)
+	}
+	// With XAER_NOTA and XA_RB…, the server has rolled back already.
+	if err != nil && !hasMySQLCode(err, 1397, 1402, 1613, 1614) {
+		discard(conn)
+	}
+}
+
+// discard closes the connection, so that the server rolls back, and releases the fence's lock.
+func discard(conn *sql.Conn) {
+	_ = conn.Raw(func(any) error { return driver.ErrBadConn })
+}
+
+// hasMySQLCode reads the Number of a *mysql.MySQLError, because we import no driver.
+func hasMySQLCode(err error, codes ...uint64) bool {
+	for ; err != nil; err = errors.Unwrap(err) {
+		value := reflect.Indirect(reflect.ValueOf(err))
+		if value.Kind() != reflect.Struct {
+			continue
+		}
+		number := value.FieldByName("Number")
+		for _, code := range codes {
+			if number.CanUint() && number.Uint() == code {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -6,7 +6,7 @@ import { queryOf, sendEach } from "./transactions.mjs";
 
 /** A run for your tests. It needs no agent and never waits. */
 export class FakeRun extends Run {
-  /** Counts the calls of `fence`. */
+  /** Counts the calls of `fence` and `transaction`. */
   fenced = 0;
   /** Set by `complete`, which requires an earlier `fence`. */
   completed = false;
@@ -16,7 +16,8 @@ export class FakeRun extends Run {
 
   /**
    * `sleep` returns true `stopAfter` times. `fence` executes nothing unless `bypass` is set: then
-   * it lets the transaction write to protected tables.
+   * it lets the transaction write to protected tables. `transaction` commits or rolls back an
+   * ordinary transaction, without XA.
    */
   constructor({
     job = "job",
@@ -69,7 +70,25 @@ export class FakeRun extends Run {
    * @param {Transaction} transaction
    * @param {"fence" | "complete"} kind
    */
-  async _execute(transaction, kind) {
+  _execute(transaction, kind) {
+    return this._send(transaction, kind);
+  }
+
+  /**
+   * @protected
+   * @override
+   */
+  _dialect() {
+    return undefined;
+  }
+
+  /**
+   * @protected
+   * @override
+   * @param {Transaction} transaction
+   * @param {"fence" | "complete"} kind
+   */
+  async _send(transaction, kind) {
     if (!this.remaining()) throw new StoppedError(`The lease of token ${this.token} has ended.`);
     if (kind === "complete") {
       if (!this.fenced) throw new Error("The transaction is not fenced. Call fence first.");

@@ -1,20 +1,22 @@
+import { isConnectionOrPool, runInTransaction } from "./connections.mjs";
 import { StoppedError } from "./errors.mjs";
 import { Log } from "./log.mjs";
 import { sleep } from "./time.mjs";
 import {
   abortTransaction,
   explainPrepared,
+  isMysqlDialect,
   prepareForTermination,
   queryOf,
   sendEach,
 } from "./transactions.mjs";
 
-/** @import { Reply, Transaction } from "./types.mjs" */
+/** @import { ConnectionOf, Database, Reply, Transaction } from "./types.mjs" */
 
 /** A timer of 25 days or more would fire immediately. */
 const MAX_TIMER_MILLIS = 2 ** 30;
 
-/** One grant. Call `fence` in each transaction, or pass `token` or `grant` with each write. */
+/** One grant. Write inside `transaction`, or pass `token` or `grant` with each write. */
 export class Leadership {
   /** @type {?Reply} */
   #reply;
@@ -81,11 +83,41 @@ export class Leadership {
   }
 
   /**
+   * Runs `work` in a fenced transaction, commits it, and returns the result of `work`. It cannot
+   * commit after a successor has started. An error rolls it back, and propagates; a connection from
+   * a pool is then closed. If the connection is lost during the commit, the outcome is unknown.
+   *
+   * Before it calls `work`, it throws an Error if the connection has an open transaction, a
+   * StoppedError if the lease has ended, and the driver's error for a stale grant.
+   *
+   * On MySQL and MariaDB this is an XA transaction. The server rejects DDL, COMMIT and every write
+   * after a deadlock, with error 1399. To retry, repeat the whole call.
+   *
+   * @template {Database} D
+   * @template T
+   * @param {D} database a pool, or a connection that nothing else uses until this call has ended
+   * @param {(connection: ConnectionOf<D>) => T | PromiseLike<T>} work
+   * @param {string} [name] selects one of several fences
+   * @returns {Promise<T>}
+   */
+  async transaction(database, work, name) {
+    this.#requireValid();
+    const prepare = (/** @type {unknown} */ it) => prepareForTermination(it, this.#log);
+    return runInTransaction(database, this._dialect(name), prepare, async (connection) => {
+      await this._send(connection, "fence", name);
+      return work(connection);
+    });
+  }
+
+  /**
    * Fences the open transaction, so that it cannot commit after a successor has started. Throws a
    * StoppedError if the lease has ended, and the driver's error for a stale grant or in autocommit
    * mode. The transaction can then only roll back.
    *
-   * Above READ COMMITTED, this fixes PostgreSQL's snapshot, so lock tables only at READ COMMITTED.
+   * On MySQL and MariaDB, it throws a TypeError for whatever `transaction` accepts. With an ORM or
+   * a function, statements after DDL or a deadlock are not fenced there.
+   *
+   * Above READ COMMITTED, this fixes PostgreSQL's snapshot, so run LOCK TABLE before it.
    *
    * @param {Transaction} transaction your library's transaction, or a function that executes SQL
    * @param {string} [name] selects one of several fences
@@ -102,21 +134,47 @@ export class Leadership {
    */
   async _execute(transaction, kind, name) {
     const sql = this.#findFence(name);
-    const statements = sql[kind];
     try {
       prepareForTermination(transaction, this.#log);
-      const { reason } = this.#requireValid();
-      if (kind === "complete" && (reason === "cancelled" || reason === "timeout")) {
-        throw new StoppedError(`The run cannot complete: ${reason}.`);
-      }
-      if (!statements.length) throw new Error("The job is not transactional. Set `transactional`.");
-      await sendEach(queryOf(transaction), statements);
       this.#requireValid();
+      if (kind === "fence" && isMysqlDialect(sql.dialect) && isConnectionOrPool(transaction)) {
+        throw new TypeError(
+          "On MySQL and MariaDB, DDL or a deadlock would end the fence without notice. Call " +
+            "`leadership.transaction(connection, work)` in place of BEGIN, `fence` and COMMIT.",
+        );
+      }
+      await this._send(transaction, kind, name);
     } catch (error) {
       explainPrepared(error);
       await abortTransaction(transaction, sql, error, this.#log).catch(() => {});
       throw error;
     }
+  }
+
+  /**
+   * @protected
+   * @param {Transaction} transaction
+   * @param {"fence" | "complete"} kind
+   * @param {string} [name]
+   */
+  async _send(transaction, kind, name) {
+    const statements = this.#findFence(name)[kind];
+    const { reason } = this.#requireValid();
+    if (kind === "complete" && (reason === "cancelled" || reason === "timeout")) {
+      throw new StoppedError(`The run cannot complete: ${reason}.`);
+    }
+    if (!statements.length) throw new Error("The job is not transactional. Set `transactional`.");
+    await sendEach(queryOf(transaction), statements);
+    this.#requireValid();
+  }
+
+  /**
+   * @protected
+   * @param {string} [name]
+   * @returns {string | undefined}
+   */
+  _dialect(name) {
+    return this.#findFence(name).dialect;
   }
 
   /** @param {string} [name] */
@@ -171,7 +229,7 @@ export class Run extends Leadership {
   }
 
   /**
-   * Records a transactional job's success in the fenced transaction. Commit afterwards.
+   * Records a transactional job's success in the fenced transaction, before its commit.
    *
    * @param {Transaction} transaction
    */

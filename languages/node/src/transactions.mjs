@@ -148,9 +148,9 @@ export async function abortTransaction(transaction, statements, cause, log) {
     );
   } catch (error) {
     // On PostgreSQL, the error is what aborts the transaction.
-    if (dialect !== "mysql" && dialect !== "mariadb") return;
+    if (!isMysqlDialect(dialect)) return;
     // There has never been a transaction.
-    if (errnoOf(cause) === MYSQL_NO_SAVEPOINT) return;
+    if (errnoOf(cause instanceof TypeError ? error : cause) === MYSQL_NO_SAVEPOINT) return;
     // The server may have ended the transaction already, so that later writes would autocommit.
     if (isMysql2Connection(transaction)) return transaction.destroy();
     log.error(
@@ -167,8 +167,13 @@ export async function abortTransaction(transaction, statements, cause, log) {
  */
 export function explainPrepared(error) {
   if (error instanceof Error && errnoOf(error) === MYSQL_CANNOT_PREPARE) {
-    error.message += ". Pass the connection itself to `fence`, or call its `query`, not `execute`.";
+    error.message += ". Pass the connection to `transaction`, or call its `query`, not `execute`.";
   }
+}
+
+/** @param {string | undefined} dialect */
+export function isMysqlDialect(dialect) {
+  return dialect === "mysql" || dialect === "mariadb";
 }
 
 /** @param {any} error */
@@ -200,7 +205,7 @@ function isPostgresJs3(tx) {
 }
 
 /** @param {any} tx */
-function isPgClient(tx) {
+export function isPgClient(tx) {
   return typeof tx?.setTypeParser === "function";
 }
 
@@ -208,6 +213,6 @@ function isPgClient(tx) {
  * @param {any} tx
  * @returns {tx is {destroy(): void, connection?: object}}
  */
-function isMysql2Connection(tx) {
+export function isMysql2Connection(tx) {
   return typeof tx?.destroy === "function" && typeof tx.threadId === "number";
 }

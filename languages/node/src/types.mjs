@@ -72,6 +72,22 @@
  */
 
 /**
+ * A connection or a pool of node-postgres or mysql2.
+ *
+ * @typedef {{query: Function, end: Function} | {query: Function, release: Function}} Database
+ */
+
+/**
+ * The connection that `transaction` passes to its work, always with the promise API.
+ *
+ * @template D
+ * @typedef {D extends {promise(): infer P} ? ConnectionOf<P>
+ *   : D extends {getConnection(): Promise<infer C>} ? C
+ *   : D extends {totalCount: number, connect(): Promise<infer C>, connect(done: never): void} ? C
+ *   : D} ConnectionOf
+ */
+
+/**
  * What a confirmation reports about the work.
  *
  * @typedef {object} Outcome

@@ -70,7 +70,38 @@ test("a failed abort is logged on MySQL, and expected on PostgreSQL", async () =
     const lines = [];
     const fenced = leadership({ dialect, abort: ["a"] }, lines);
     const query = (sql) => Promise.reject(Object.assign(new Error(sql), { errno: 1295 }));
-    await assert.rejects(fenced.fence(query), /lock\. Pass the connection itself/);
+    await assert.rejects(fenced.fence(query), /lock\. Pass the connection to `transaction`/);
     assert.equal(lines.filter((line) => line.includes("could not be aborted")).length, count);
   }
+});
+
+/** A connection of mysql2, which fails the statements that match. */
+function mysqlConnection(sent, failing = /^$/) {
+  const query = async (sql) => {
+    sent.push(sql.replace(/ '.*'/, ""));
+    if (failing.test(sql)) throw new Error(sql);
+  };
+  return { query, threadId: 1, destroy: () => sent.push("destroy") };
+}
+
+test("transaction uses XA on MySQL, where fence refuses a connection", async () => {
+  const sent = [];
+  const fenced = leadership({ dialect: "mysql", fence: ["lock"], abort: ["abort"] });
+  await fenced.transaction(mysqlConnection(sent), (db) => db.query("write"));
+  await assert.rejects(fenced.fence(mysqlConnection(sent)), /leadership\.transaction\(/);
+  assert.equal(sent.join(), "XA START,lock,write,XA END,XA COMMIT ONE PHASE,abort");
+});
+
+test("a connection that cannot leave XA is closed, and the error is kept", async () => {
+  const sent = [];
+  const connection = mysqlConnection(sent, /write|XA END|XA ROLLBACK/);
+  const fenced = leadership({ dialect: "mariadb" });
+  const failing = fenced.transaction(connection, (db) => db.query("write"));
+  await assert.rejects(failing, { message: "write" });
+  assert.deepEqual(sent.slice(-3), ["XA END", "XA ROLLBACK", "destroy"]);
+});
+
+test("transaction sends an ORM's user to fence", async () => {
+  const failing = leadership({ dialect: "mysql" }).transaction({ query: assert.fail }, assert.fail);
+  await assert.rejects(failing, /pass its open transaction to `fence`/);
 });

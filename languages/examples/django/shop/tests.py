@@ -16,7 +16,7 @@ class InvoiceTest(TransactionTestCase):
 
 
 class ProtectionTest(TestCase):
-    """Turns the protection back on, so that a write before `fence` fails."""
+    """Turns the protection back on, so that a write before the fence fails."""
 
     def setUp(self) -> None:
         Shipment.objects.create()

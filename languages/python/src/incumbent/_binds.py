@@ -81,7 +81,8 @@ def _reject_unfenced_write(
         raise RuntimeError(
             "This SQLAlchemy session is fenced, but writes through a bind that is not. Also pass "
             'session.connection(bind_arguments={"mapper": YourModel}) to `fence`, or use another '
-            "session for writes that need no fence."
+            "session for writes that need no fence. On MySQL and MariaDB, pass a connection to "
+            "`transaction`, and bind the session to it."
         )
 
 

@@ -13,8 +13,10 @@ from ._leadership import Leadership, Run
 class FakeLeadership(Leadership):
     """A leadership for your tests. It needs no agent and never waits.
 
-    `should_stop` is false `stop_after` times. `fenced` counts the calls of `fence`, which executes
-    nothing unless `bypass` is set: then it lets the transaction write to protected tables.
+    `should_stop` is false `stop_after` times. `fenced` counts the calls of `fence` and
+    `transaction`. The fence executes nothing unless `bypass` is set: then it lets the transaction
+    write to protected tables. `transaction` commits or rolls back an ordinary transaction, without
+    XA. It joins that of a Django TestCase, or of the connection to which a session is bound.
     """
 
     def __init__(self, *, token: int = 1, stop_after: float = math.inf, bypass: bool = False):
@@ -40,6 +42,9 @@ class FakeLeadership(Leadership):
 
     async def ashould_stop(self, wait: float = 0) -> bool:
         return await super().ashould_stop()
+
+    def _dialect(self, name: str | None) -> None:
+        self._require_valid()
 
     def _statements(self, kind: str, name: str | None) -> Iterator[str]:
         self._require_valid()

@@ -13,7 +13,8 @@ from datetime import datetime, timezone
 from ._common import Json
 from ._errors import StoppedError
 from ._http import Reply
-from ._sql import Executor, aexecute, execute
+from ._sql import Connection, Executor, aexecute, execute
+from ._transaction import XA_DIALECTS, Transaction, find_connection
 
 BLOCKED = (
     "This process sent no heartbeat in time, probably because a call held the GIL or blocked "
@@ -24,7 +25,7 @@ NOT_RENEWED = "The agent could not renew it. Check the agent's log and its coord
 
 
 class Leadership:
-    """One grant. Call `fence` in each transaction, or pass `token` or `grant` with each write.
+    """One grant. Write inside `transaction`, or pass `token` or `grant` with each write.
 
     Thread-safe. In a forked child it is never valid, but `token` and `grant` can be read.
     """
@@ -97,6 +98,23 @@ class Leadership:
         if self.should_stop():
             raise StoppedError(f"The work under token {self.token} must stop.")
 
+    def transaction(self, connection: Connection, name: str | None = None) -> Transaction:
+        """Runs a `with` or `async with` block in a fenced transaction, and commits it.
+
+        It cannot commit after a successor has started. An error in the block rolls it back, and
+        propagates. If the connection is lost during the commit, the outcome is unknown.
+
+        `connection` is a driver's or Django's connection or cursor, or a SQLAlchemy connection or
+        session. `name` selects one of several fences. A session is fenced as by `fence`.
+
+        Before the block, it raises RuntimeError if a transaction is open, StoppedError if the lease
+        has ended, and the driver's error for a stale grant.
+
+        On MySQL and MariaDB this is an XA transaction. The server rejects DDL, `commit()` and every
+        write after a deadlock, with error 1399. To retry, repeat the whole block.
+        """
+        return Transaction(connection, self._dialect(name), lambda: self._statements("fence", name))
+
     def fence(self, cursor: Executor, name: str | None = None) -> None:
         """Fences the open transaction, so that it cannot commit after a successor has started.
 
@@ -107,31 +125,50 @@ class Leadership:
         autocommit mode. The transaction can then only roll back. Raises TypeError for any other
         kind of `cursor`.
 
+        On MySQL and MariaDB, it raises TypeError for whatever `transaction` accepts. With a
+        function, statements after DDL or a deadlock are not fenced there.
+
         A session is fenced on its default bind. Until its transaction ends, a flush or a write
         through another bind raises RuntimeError, unless you fence that connection too.
 
-        Above READ COMMITTED, it fixes PostgreSQL's snapshot, so lock tables only at READ COMMITTED.
+        Above READ COMMITTED, it fixes PostgreSQL's snapshot, so run LOCK TABLE before it.
         """
-        execute(cursor, self._statements("fence", name), self._find_sql(name))
+        execute(cursor, self._fence_statements(cursor, name), self._find_sql(name))
 
     async def afence(self, cursor: Executor, name: str | None = None) -> None:
         """Like `fence`, for an asynchronous driver."""
-        await aexecute(cursor, self._statements("fence", name), self._find_sql(name))
+        await aexecute(cursor, self._fence_statements(cursor, name), self._find_sql(name))
+
+    def _fence_statements(self, cursor: Executor, name: str | None) -> Iterator[str]:
+        is_mysql = self._find_sql(name).get("dialect") in XA_DIALECTS
+        if is_mysql and find_connection(cursor) is not None:
+            raise TypeError(
+                "On MySQL and MariaDB, DDL or a deadlock would end the fence without notice. Write "
+                "`with leadership.transaction(connection):` in place of `fence` and your own "
+                "transaction."
+            )
+        yield from self._statements("fence", name)
+
+    def _dialect(self, name: str | None) -> str | None:
+        return str(self._require_sql(name).get("dialect"))
 
     def _find_sql(self, name: str | None) -> Json:
         found = [sql for key, sql in self._sql.items() if name in (None, key)]
         return found[0] if len(found) == 1 else {}
 
-    def _statements(self, kind: str, name: str | None) -> Iterator[str]:
+    def _require_sql(self, name: str | None) -> Json:
         self._require_valid()
         if not (sql := self._find_sql(name)):
             raise ValueError(
                 f"The SQL fences of this leadership are {list(self._sql)}. "
                 "Campaign with a PostgreSQL or MySQL fence, and name it if there are several."
             )
-        if not sql[kind]:
+        return sql
+
+    def _statements(self, kind: str, name: str | None) -> Iterator[str]:
+        if not (statements := self._require_sql(name)[kind]):
             raise ValueError("The job is not transactional. Set transactional=True.")
-        yield from sql[kind]
+        yield from statements
         self._require_valid()
 
     def _require_valid(self) -> None:
@@ -185,7 +222,7 @@ class Run(Leadership):
         self._lacks_completion = self._is_transactional
 
     def complete(self, cursor: Executor) -> None:
-        """Records a transactional job's success in the fenced transaction. Commit afterwards."""
+        """Records a transactional job's success in the fenced transaction, before its commit."""
         execute(cursor, self._completion(), self._find_sql(None))
 
     async def acomplete(self, cursor: Executor) -> None:

@@ -33,41 +33,42 @@ class _Connection(Protocol):
     def cursor(self) -> Any: ...
 
 
-Executor = _Cursor | _Connection | Callable[[str], Any]
+Connection = _Cursor | _Connection
+Executor = Connection | Callable[[str], Any]
 
 
 def execute(cursor: Any, statements: Iterable[str], sql: Json) -> None:
     """After a failure, the abort in `sql` keeps a caller that ignores the error from committing."""
     try:
-        _send(cursor, statements)
+        send(cursor, statements)
     except Exception:
         abort = sql.get("abort", [])
         try:
-            _send(cursor, abort[:1])
+            send(cursor, abort[:1])
             rest = abort[1:]
         except Exception:  # noqa: BLE001 - MySQL cannot prepare that statement
             rest = sql.get("abortPrepared", [])
         with suppress(Exception):
-            _send(cursor, rest)
+            send(cursor, rest)
         raise
 
 
 async def aexecute(cursor: Any, statements: Iterable[str], sql: Json) -> None:
     try:
-        await _asend(cursor, statements)
+        await asend(cursor, statements)
     except Exception:
         abort = sql.get("abort", [])
         try:
-            await _asend(cursor, abort[:1])
+            await asend(cursor, abort[:1])
             rest = abort[1:]
         except Exception:  # noqa: BLE001
             rest = sql.get("abortPrepared", [])
         with suppress(Exception):
-            await _asend(cursor, rest)
+            await asend(cursor, rest)
         raise
 
 
-def _send(cursor: Any, statements: Iterable[str]) -> None:
+def send(cursor: Any, statements: Iterable[str]) -> None:
     # One call each: that is how the database detects autocommit.
     for statement in statements:
         if inspect.isawaitable(result := _submit(cursor, statement)):
@@ -76,21 +77,33 @@ def _send(cursor: Any, statements: Iterable[str]) -> None:
             raise TypeError("The cursor is asynchronous. Await afence or acomplete instead.")
 
 
-async def _asend(cursor: Any, statements: Iterable[str]) -> None:
+async def asend(cursor: Any, statements: Iterable[str]) -> None:
+    if _executes_through_async_cursor(cursor):
+        opened = cursor.cursor()
+        async with await opened if inspect.iscoroutine(opened) else opened as it:
+            return await asend(it, statements)
     for statement in statements:
         if not inspect.isawaitable(result := _submit(cursor, statement)):
             raise TypeError("The cursor is synchronous. Call fence or complete instead.")
         await result
 
 
+def _executes_through_async_cursor(target: object) -> bool:
+    """The connections of MySQL's asynchronous drivers have no `execute`."""
+    return (
+        hasattr(target, "__aenter__")
+        and hasattr(target, "cursor")
+        and not hasattr(target, "execute")
+    )
+
+
 def _submit(target: Any, statement: str) -> Any:
     """Recognizes a library without importing it. The result of an asynchronous one is awaitable."""
-    sqlalchemy = _sqlalchemy_bases(target)
-    if sqlalchemy & _SQLALCHEMY_TRANSACTIONS:
+    if is_sqlalchemy(target):
         _guard_binds(target)
         text = sys.modules["sqlalchemy"].text(statement.replace(":", r"\:"))
         return target.execute(text.execution_options(**{FENCE_OPTION: True}))
-    if sqlalchemy & _SQLALCHEMY_FACTORIES or isinstance(target, type):
+    if _sqlalchemy_bases(target) & _SQLALCHEMY_FACTORIES or isinstance(target, type):
         raise _unsupported(target)
     if hasattr(target, "execute"):
         return target.execute(statement)
@@ -103,6 +116,16 @@ def _submit(target: Any, statement: str) -> Any:
         with closing(cursor):
             return cursor.execute(statement)
     raise _unsupported(target)
+
+
+def is_sqlalchemy(value: object) -> bool:
+    """Whether it is one of SQLAlchemy's connections or sessions."""
+    return bool(_sqlalchemy_bases(value) & _SQLALCHEMY_TRANSACTIONS)
+
+
+def unscoped(target: Any) -> Any:
+    is_scoped = _sqlalchemy_bases(target) & {"scoped_session", "async_scoped_session"}
+    return target() if is_scoped else target
 
 
 def _sqlalchemy_bases(value: object) -> set[str]:
@@ -131,8 +154,7 @@ def _is_unexecuted(result: object) -> bool:
 
 
 def _guard_binds(target: Any) -> None:
-    if _sqlalchemy_bases(target) & {"scoped_session", "async_scoped_session"}:
-        target = target()
+    target = unscoped(target)
     if "Session" in _sqlalchemy_bases(session := getattr(target, "sync_session", target)):
         watch_session(session)
     elif connection := getattr(target, "sync_connection", target):
@@ -140,14 +162,16 @@ def _guard_binds(target: Any) -> None:
 
 
 def _unsupported(target: object) -> TypeError:
+    return TypeError(
+        f"{type_name(target)} cannot execute SQL in your transaction. Pass the transaction's "
+        "connection, cursor or SQLAlchemy session, or a function that executes one statement in it."
+    )
+
+
+def type_name(target: object) -> str:
     """Names only the type, because a connection's text can contain a password."""
     if isinstance(target, type):
-        what = f"The class {target.__name__}"
-    elif inspect.isfunction(target) or inspect.ismethod(target):
-        what = f"The function {target.__name__}"
-    else:
-        what = f"An object of type {type(target).__name__}"
-    return TypeError(
-        f"{what} cannot execute SQL in your transaction. Pass the transaction's connection, "
-        "cursor or SQLAlchemy session, or a function that executes one statement in it."
-    )
+        return f"The class {target.__name__}"
+    if inspect.isfunction(target) or inspect.ismethod(target):
+        return f"The function {target.__name__}"
+    return f"An object of type {type(target).__name__}"

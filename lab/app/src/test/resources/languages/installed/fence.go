@@ -41,7 +41,8 @@ func check(name, source string) {
 			defer tx.Rollback()
 			return code(l.FenceNamed(ctx, tx, name))
 		}
-		autocommit, current := code(l.FenceNamed(ctx, db, name)), inTransaction()
+		noTransaction := struct{ incumbent.Tx }{db} // On MySQL, Fence refuses the *sql.DB itself.
+		autocommit, current := code(l.FenceNamed(ctx, noTransaction, name)), inTransaction()
 		must(db.Exec("UPDATE incumbent_fence SET grant_id = ''"))
 		tx := must(db.Begin())
 		defer tx.Rollback()

@@ -15,7 +15,8 @@ for (const [name, db] of Object.entries({ postgres, mysql })) {
   await new Agent().lead({ election: "e", fences: ["postgres", "mysql"] }, async (leadership) => {
     for (const step of STEPS) {
       for (const statement of step) await sql.query(statement);
-      results.push((await leadership.fence(db, name).catch((e) => e.errno ?? e.code ?? e)) ?? "ok");
+      const target = db === mysql ? (statement: string) => sql.query(statement) : db;
+      results.push((await leadership.fence(target, name).catch((e) => e.errno ?? e.code ?? e)) ?? "ok");
       if (step === STEPS.at(-1)) {
         results.push(await sql.query("DELETE FROM incumbent_fence").catch((e) => e.errno ?? e.code));
       }

@@ -33,7 +33,7 @@ async def check(driver: str, cursor: Any, fence: str = "postgres") -> None:
                 if driver == "asyncpg":
                     await leadership.afence(cursor, fence)
                 else:
-                    leadership.fence(cursor, fence)
+                    leadership.fence(cursor.execute if fence == "mysql" else cursor, fence)
                 results.append("ok")
             except ERRORS as error:
                 results.append(code(error))

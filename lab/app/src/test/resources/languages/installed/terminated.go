@@ -37,7 +37,7 @@ func main() {
 	must(db.Exec("CREATE TABLE ledger (writer text)"))
 	tx, conn := must(db.Begin()), must(db.Conn(ctx))
 	must(conn.ExecContext(ctx, "BEGIN"))
-	transactions := []incumbent.Tx{tx, conn}
+	transactions := []incumbent.Tx{tx, struct{ incumbent.Tx }{conn}} // On MySQL, Fence refuses a *sql.Conn.
 
 	must(0, incumbent.Agent{}.Lead(ctx, campaign, func(_ context.Context, l *incumbent.Leadership) error {
 		for _, open := range transactions {

@@ -9,7 +9,8 @@ from incumbent import Agent, FakeLeadership, FakeRun, Run
 def invoice(run: Run) -> int:
     run.fence(sqlite3.connect("").cursor())
     run.fence("no cursor")  # type: ignore[arg-type]
-    return run.scheduled_for.year
+    with run.transaction(sqlite3.connect(":memory:")):
+        return run.scheduled_for.year
 
 
 year: int = invoice(FakeRun())

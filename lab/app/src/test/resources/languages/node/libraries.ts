@@ -11,7 +11,6 @@ import type { Transaction } from "incumbent";
 import knex from "knex";
 import { Kysely, MysqlDialect, PostgresDialect } from "kysely";
 import mysql from "mysql2";
-import type { Connection, PoolConnection } from "mysql2/promise";
 import pg from "pg";
 import postgres from "postgres";
 import { DataTypes, Sequelize } from "sequelize";
@@ -157,10 +156,6 @@ export async function onPostgres(url: string): Promise<Record<string, Library>> 
 export async function onMysql(url: string): Promise<Record<string, Library>> {
   const drizzle = drizzleMysql.drizzle(url);
   const prisma = new MysqlPrismaClient({ adapter: new PrismaMariaDb(url, { useTextProtocol: true }) });
-  const pool = mysql.createPool(url).promise();
-  const callbacks = async () => mysql.createConnection(url);
-  const promises = async () => mysql.createConnection(url).promise();
-  const send = (db: Connection, sql: string) => (sql.startsWith("INSERT") ? db.execute(sql) : db.query(sql));
   return {
     ...(await onEitherDatabase(url, true)),
     drizzle: {
@@ -171,18 +166,5 @@ export async function onMysql(url: string): Promise<Record<string, Library>> {
       client: prisma,
       transaction: (work) => prisma.$transaction((tx) => work(tx, (data) => tx.ledger.createMany({ data })), patient),
     },
-    mysql2: driver(await promises(), promises, send, (db) => db.destroy()),
-    mysqlpool: driver(
-      pool,
-      () => pool.getConnection(),
-      send,
-      (db: PoolConnection) => db.release(),
-    ),
-    callbacks: driver(
-      await callbacks(),
-      callbacks,
-      (db, sql) => send(db.promise(), sql),
-      (db) => db.destroy(),
-    ),
   };
 }

@@ -45,12 +45,17 @@ async function runJobs() {
   await agent.stop();
 }
 
-/** Callers that ignore the fence's error: one prepares its statements, and one has no transaction left. */
+/** Callers that ignore the fence's error: one prepares its statements, one is refused, and one has no transaction left. */
 async function continueAfterErrors(leadership: Leadership) {
   const db = await createConnection(url);
   await db.beginTransaction();
   await leadership.fence((sql) => db.execute(sql)).catch(print("prepared"));
   await db.execute(insert({ name: "prepared", amount: 2 })).catch(ignore);
+  await db.commit();
+
+  await db.beginTransaction();
+  await leadership.fence(db).catch(print("refused"));
+  await db.query(insert({ name: "refused", amount: 2 })).catch(ignore);
   await db.commit();
 
   const ended = await createConnection(url);

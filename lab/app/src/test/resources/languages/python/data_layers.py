@@ -28,6 +28,13 @@ ASYNC_URL = "postgresql+asyncpg://" if IS_OLD else "postgresql+psycopg://"
 INSERT = "INSERT INTO ledger VALUES (1)"
 
 
+def as_function(db: Any) -> Callable[[str], object]:
+    """On MySQL and MariaDB, `fence` accepts nothing else."""
+    if hasattr(db, "cursor"):
+        return lambda it: db.cursor().execute(it)
+    return lambda it: db.execute(text(it))
+
+
 class Work:
     """Ignores a rejection, and writes and commits regardless."""
 
@@ -36,7 +43,8 @@ class Work:
 
     def write(self, target: Any, insert: Callable[[], object]) -> None:
         try:
-            self.leadership.fence(target, self.fence)
+            is_mysql = self.fence in MYSQL_SERVERS
+            self.leadership.fence(as_function(target) if is_mysql else target, self.fence)
         except Exception as error:
             self.rejection = str(error)
         insert()
@@ -212,8 +220,8 @@ if importlib.util.find_spec("psycopg2"):
 class DataLayerTest(unittest.TestCase):
     def setUp(self) -> None:
         for database in LAYERS:
-            sql("CREATE TABLE IF NOT EXISTS ledger (id int)", database)
-            sql("DELETE FROM ledger", database)
+            sql("DROP TABLE IF EXISTS ledger", database)
+            sql("CREATE TABLE ledger (id int)", database)
 
     def write_with_each(self, is_stale: bool) -> None:
         with Agent().lead("e", fences=list(LAYERS)) as leadership:
@@ -288,7 +296,8 @@ class DataLayerTest(unittest.TestCase):
         ):
             for it in core, connection:
                 self.assertRaisesRegex(Exception, "autocommit", leadership.fence, it, "postgres")
-            self.assertRaisesRegex(pymysql.Error, "transaction", leadership.fence, mysql, "mysql")
+            with self.assertRaisesRegex(pymysql.Error, "transaction"):
+                leadership.fence(as_function(mysql), "mysql")
 
     def test_rejects_what_is_no_transaction(self) -> None:
         engines = ENGINE, create_async_engine(ASYNC_URL), sessionmaker(ENGINE), Session
@@ -326,8 +335,8 @@ class SeveralBindsTest(unittest.TestCase):
 
     def setUp(self) -> None:
         for database in "postgres", "mysql":
-            sql("CREATE TABLE IF NOT EXISTS ledger (id int)", database)
-            sql("DELETE FROM ledger", database)
+            sql("DROP TABLE IF EXISTS ledger", database)
+            sql("CREATE TABLE ledger (id int)", database)
         sql("INSERT INTO ledger VALUES (7)", "mysql")
         leading = ExitStack()
         self.addCleanup(leading.close)
@@ -372,15 +381,23 @@ class SeveralBindsTest(unittest.TestCase):
             self.leadership.fence(db, "postgres")
             db.execute(sqlalchemy.table("ledger", sqlalchemy.column("id")).insert().values(id=1))
             self.assertEqual(db.query(Ledger).count(), 1)
-            self.leadership.fence(db.connection(bind_arguments={"mapper": Ledger}), "mysql")
-            db.add(Ledger(id=8))
             db.commit()
             db.add(Ledger(id=9))
+            db.commit()
+        with MYSQL_ENGINE.connect() as mysql, self.leadership.transaction(mysql, "mysql"):
+            with Session(ENGINE, binds={Ledger: mysql}) as db:
+                self.leadership.fence(db, "postgres")
+                db.add(Ledger(id=8))
+                db.commit()
+        with Session(ENGINE, binds={Ledger: sqlalchemy.create_engine(ENGINE.url)}) as db:
+            self.leadership.fence(db, "postgres")
+            self.leadership.fence(db.connection(bind_arguments={"mapper": Ledger}), "postgres")
+            db.add(Ledger(id=3))
             db.commit()
         with Session(ENGINE) as db:
             self.leadership.fence(db, "postgres")
             with db.begin_nested():
                 db.add(Ledger(id=2))
             db.commit()
-        self.assertEqual(sql("SELECT * FROM ledger ORDER BY id"), [1, 2])
+        self.assertEqual(sql("SELECT * FROM ledger ORDER BY id"), [1, 2, 3])
         self.assertEqual(sql("SELECT * FROM ledger ORDER BY id", "mysql"), [7, 8, 9])

@@ -13,6 +13,7 @@ import dev.incumbent.testing.ServerProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("languages")
 class ClientPackageTest {
   private static final Path PROGRAMS = ClientPrograms.APPS.resolve("installed");
+  private static final String LOGIN = MysqlServer.USER + ":" + MysqlServer.PASSWORD;
 
   private static PostgresServer postgres;
   private static MysqlServer mariadb;
@@ -122,29 +124,50 @@ class ClientPackageTest {
 
   @Test
   void goCommitsNothingAfterAClaimTerminatesTheSession() throws Exception {
-    ClientPackage.GO.install(project);
-    String program =
-        ClientPackage.GO
-            .compile(project, Files.readString(PROGRAMS.resolve("terminated.go")))
-            .getFirst();
-    String login = MysqlServer.USER + ":" + MysqlServer.PASSWORD;
-    Map<String, String> sources =
+    assertThat(runWithEachFence(ClientPackage.GO, "terminated", goSources()))
+        .allSatisfy(
+            (_, it) -> assertThat(it).contains("accepted: 0, stale rows: 0, successor's rows: 1"));
+  }
+
+  @Test
+  void a7_goTransactionCommitsOnlyWhatItHasFenced() throws Exception {
+    assertThat(runWithEachFence(ClientPackage.GO, "transaction", goSources()))
+        .allSatisfy((_, it) -> assertThat(it).contains("*sql.DB: ok", "*sql.Conn: ok"));
+  }
+
+  @Test
+  void a7_nodeTransactionCommitsOnlyWhatItHasFenced() throws Exception {
+    Map<String, String> urls =
         Map.of(
-            "postgres", "host=127.0.0.1 sslmode=disable user=postgres port=" + postgres.port(),
-            "mysql", "%s@tcp(127.0.0.1:%s)/elections".formatted(login, mariadb.port()),
-            "real-mysql", "%s@tcp(127.0.0.1:%s)/elections".formatted(login, mysql.port()));
-    for (Map.Entry<String, String> source : sources.entrySet()) {
-      assertThat(
-              run(
-                  project,
-                  "env",
-                  "INCUMBENT_AGENT=" + agent.url(),
-                  program,
-                  source.getKey(),
-                  source.getValue()))
-          .as(source.getKey())
-          .contains("accepted: 0, stale rows: 0, successor's rows: 1");
+            "postgres", "postgres://postgres@127.0.0.1:%d/postgres".formatted(postgres.port()),
+            "mysql", "mysql://%s@127.0.0.1:%d/elections".formatted(LOGIN, mariadb.port()),
+            "real-mysql", "mysql://%s@127.0.0.1:%d/elections".formatted(LOGIN, mysql.port()));
+
+    assertThat(runWithEachFence(ClientPackage.NODE, "transaction", urls))
+        .allSatisfy((_, it) -> assertThat(it).contains("connection: ok", "pool: ok"));
+  }
+
+  private static Map<String, String> goSources() {
+    return Map.of(
+        "postgres", "host=127.0.0.1 sslmode=disable user=postgres port=" + postgres.port(),
+        "mysql", "%s@tcp(127.0.0.1:%s)/elections".formatted(LOGIN, mariadb.port()),
+        "real-mysql", "%s@tcp(127.0.0.1:%s)/elections".formatted(LOGIN, mysql.port()));
+  }
+
+  /** Passes each fence's name and database to the program, and returns its output by that name. */
+  private Map<String, String> runWithEachFence(
+      ClientPackage library, String program, Map<String, String> databases) throws Exception {
+    library.install(project);
+    String source = Files.readString(PROGRAMS.resolve(program + "." + library.extension));
+    List<String> compiled = library.compile(project, source);
+    Map<String, String> outputs = new HashMap<>();
+    for (Map.Entry<String, String> database : databases.entrySet()) {
+      List<String> command = new ArrayList<>(List.of("env", "INCUMBENT_AGENT=" + agent.url()));
+      command.addAll(compiled);
+      command.addAll(List.of(database.getKey(), database.getValue()));
+      outputs.put(database.getKey(), run(project, command.toArray(String[]::new)));
     }
+    return outputs;
   }
 
   /**

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("languages")
 class NodeLibrariesTest {
   private static final String PAGE = "docs/guides/other-languages.md";
+  private static final String REFUSAL =
+      "On MySQL and MariaDB, DDL or a deadlock would end the fence without notice";
 
   @TempDir static Path project;
   @TempDir Path directory;
@@ -142,17 +144,7 @@ class NodeLibrariesTest {
   @Test
   void librariesFenceOnMysql() throws Exception {
     List<String> libraries =
-        List.of(
-            "callbacks",
-            "drizzle",
-            "knex",
-            "kysely",
-            "mikroorm",
-            "mysql2",
-            "mysqlpool",
-            "prisma",
-            "sequelize",
-            "typeorm");
+        List.of("drizzle", "knex", "kysely", "mikroorm", "prisma", "sequelize", "typeorm");
     MysqlServer mysql = MysqlServer.realMysql();
     try {
       String url =
@@ -162,7 +154,7 @@ class NodeLibrariesTest {
       assertThat(runLibraries("app/main.js", mysql.url(), url))
           .containsAll(libraries.stream().map(it -> it + " stale: 1231").toList())
           .containsAll(libraries.stream().map(it -> it + " terminated: 0 accepted").toList())
-          .contains("mysql2 outside: 1305", "sequelize outside: 1305", "prepared: 1295");
+          .contains("sequelize outside: 1305", "prepared: 1295", "refused: " + REFUSAL);
       assertThat(ledger(mysql.url()))
           .isEqualTo(libraries.stream().flatMap(it -> Stream.of(it + 1, it + 5)).toList());
     } finally {

@@ -69,6 +69,12 @@ class PythonLibrariesTest {
 
   @ParameterizedTest
   @EnumSource(names = {"PYTHON", "NEWEST_PYTHON"})
+  void a7_transactionCommitsOnlyWhatItHasFenced(ServerProgram python) throws Exception {
+    assertThat(unittest(python, "transactions")).contains("Ran 23 tests");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PYTHON", "NEWEST_PYTHON"})
   void replacesDjangosStaleConnections(ServerProgram python) throws Exception {
     assertThat(unittest(python, "django_connections")).contains("Ran 7 tests");
   }
