@@ -14,7 +14,6 @@ import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
-import dev.incumbent.testing.PgBouncer;
 import dev.incumbent.testing.PostgresServer;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -338,17 +337,14 @@ class PostgresTest {
   }
 
   @Test
-  void aPoolerGetsAWarningThatNamesTheClaimsProperty() throws Exception {
-    String remedy = "incumbent.claims-data-source";
-    try (PgBouncer pooler = PgBouncer.before(server.port())) {
-      String pooled = server.url(pooler.port()) + "&prepareThreshold=0";
-      String elections = "incumbent.coordinator=" + coordinator.uri();
-      try (Replica replica =
-          Replica.start(
-              List.of(Jobs.class), "a", pooled, elections, "incumbent.schema=" + schema)) {
-        replica.awaitLeading();
-        Await.until(() -> log.text().contains(remedy));
-      }
+  void aRoleThatCannotEndSessionsGetsAWarningThatNamesTheClaimsProperty() throws Exception {
+    // It has a superuser's tables, so its sessions count as a superuser's, but it is none.
+    outside.execute("CREATE ROLE deputy LOGIN IN ROLE postgres");
+    String deputy = url.replace("user=postgres", "user=deputy");
+    String elections = "incumbent.coordinator=" + coordinator.uri();
+    try (Replica replica = Replica.start(List.of(Jobs.class), "a", deputy, elections)) {
+      replica.awaitLeading();
+      Await.until(() -> log.text().contains("incumbent.claims-data-source"));
     }
   }
 

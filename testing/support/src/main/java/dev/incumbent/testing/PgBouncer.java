@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
 
-/** A real PgBouncer in transaction mode, whose clients all share one server connection. */
+/** A real PgBouncer in transaction mode. */
 public final class PgBouncer implements AutoCloseable {
   private static final Path DIRECTORY = Path.of("target", "pgbouncer").toAbsolutePath();
   private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
@@ -21,8 +21,15 @@ public final class PgBouncer implements AutoCloseable {
     this.port = port;
   }
 
-  /** Starts a pooler in front of the PostgreSQL server on {@code serverPort}. */
+  /**
+   * Starts a pooler in front of the PostgreSQL server, with one server connection for all clients.
+   */
   public static PgBouncer before(int serverPort) throws Exception {
+    return before(serverPort, 1);
+  }
+
+  /** Starts a pooler that uses its server connections in turn. */
+  public static PgBouncer before(int serverPort, int poolSize) throws Exception {
     Path program = ServerProgram.PGBOUNCER.path();
     Files.createDirectories(DIRECTORY);
     int port = Ports.free();
@@ -40,10 +47,11 @@ public final class PgBouncer implements AutoCloseable {
         unix_socket_dir =
         auth_type = any
         pool_mode = transaction
-        default_pool_size = 1
+        default_pool_size = %s
+        server_round_robin = 1
         %s\
         """
-            .formatted(serverPort, port, user));
+            .formatted(serverPort, port, poolSize, user));
     Process process =
         new ProcessBuilder(program.toString(), settings.toString())
             .redirectErrorStream(true)

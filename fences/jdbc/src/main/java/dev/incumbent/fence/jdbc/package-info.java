@@ -26,9 +26,7 @@
  * {@code Array} that another library has wrapped.
  *
  * <p><b>Claims through PgBouncer.</b> To terminate a session, a claim needs two free server
- * connections. In transaction mode it also terminates none if its {@code UPDATE} runs on another
- * backend than the statement that asked for its process id; the claim then waits for the idle
- * timeout. That is common when other clients keep the pooler busy.
+ * connections. If the pooler is full, it waits for the idle timeout of one minute.
  *
  * <p><b>Serializable claims.</b> PostgreSQL's claims switch their own transaction to READ
  * COMMITTED, because a serializable claim would cause serialization failures in other scopes. The

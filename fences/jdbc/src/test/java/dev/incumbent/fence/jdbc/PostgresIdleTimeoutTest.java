@@ -145,8 +145,13 @@ final class PostgresIdleTimeoutTest {
     try (PgBouncer pooler = PgBouncer.before(database.port())) {
       DataSource pooled = PostgresDatabase.behind(pooler, "");
       JdbcFence behind = JdbcFence.of(config(scene, pooled).build());
-      assertThat(limitOf(behind)).isEqualTo("40s");
-      assertThat(behind.findEvictionProblem().orElseThrow()).contains("pooler", "stays idle");
+      assertThat(limitOf(behind)).isEqualTo("1min");
+      FencedWriter longer = Writes.writer(() -> Duration.ofSeconds(90));
+      String ofLonger = behind.transaction(longer, PostgresIdleTimeoutTest::limit);
+      assertThat(ofLonger).isEqualTo("90s");
+      assertThat(limitOf(JdbcFence.of(config(scene, pooled).keepIdleTimeout(true).build())))
+          .isEqualTo("40s");
+      assertThat(behind.findEvictionProblem()).isEmpty();
 
       JdbcFence bypassing =
           JdbcFence.of(config(scene, pooled).claimsThrough(database.dataSource()).build());
@@ -157,6 +162,32 @@ final class PostgresIdleTimeoutTest {
         bypassing.check(holder, WRITER);
         bypassing.claim(Scene.claim(6));
         assertThatThrownBy(holder::commit).isInstanceOf(SQLException.class);
+      }
+    }
+  }
+
+  @Test
+  void s4_allowsAMinuteBehindAPoolerAfterAPreludeAndInOtherLanguages() throws Exception {
+    try (PgBouncer pooler = PgBouncer.before(database.port())) {
+      DataSource pooled = PostgresDatabase.behind(pooler, "?prepareThreshold=0");
+      FencedScene scene = FencedScene.created(database, FencedDataSource.builder(pooled));
+      scene.claim(5);
+      Duration lease = Duration.ofSeconds(7);
+      try (Connection connection = scene.lead(5, () -> lease, scene.dataSource()::getConnection)) {
+        connection.setAutoCommit(false);
+        UnnamedStatements.execute(connection, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+        UnnamedStatements.execute(connection, "LOCK ledger IN ACCESS SHARE MODE");
+        assertThat(limit(connection)).isEqualTo("1min");
+        connection.rollback();
+      }
+      SqlFence fence = (SqlFence) scene.dataSource().fence();
+      assertThat(fence.findIdleLimitCause()).isEmpty();
+      try (Connection connection = pooled.getConnection()) {
+        connection.setAutoCommit(false);
+        for (String sql : fence.findCheck(scene.leadership(5), lease).orElseThrow().statements()) {
+          UnnamedStatements.execute(connection, sql);
+        }
+        assertThat(limit(connection)).isEqualTo("1min");
       }
     }
   }

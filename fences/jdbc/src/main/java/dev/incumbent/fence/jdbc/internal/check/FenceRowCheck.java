@@ -14,6 +14,7 @@ import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
 import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.IdleLimit;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.IdleRule;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.TaskLock;
 import dev.incumbent.fencing.FenceState;
@@ -66,17 +67,13 @@ public final class FenceRowCheck {
     FenceDialect dialect = dialects.of(connection);
     var _ = survey.probe(connection); // Before a statement starts the transaction.
     watched.identify();
-    String unless = survey.noIdleLimitCondition(connection);
+    IdleRule rule = survey.idleRule(connection);
     long idleMillis = writer.identity().requireMillisLeft("nothing was written");
     LockedFence held;
     try {
       held =
           how.hold(
-              dialect,
-              connection,
-              config.scope(),
-              writer.grant(),
-              new IdleLimit(idleMillis, unless));
+              dialect, connection, config.scope(), writer.grant(), new IdleLimit(idleMillis, rule));
     } catch (SQLException e) {
       if (SqlStates.isNoSuchTable(e)) {
         throw RejectedWrites.note(FenceRefusals.noTable(config.schema()).toException());
@@ -112,9 +109,9 @@ public final class FenceRowCheck {
    */
   boolean holdForTask(Connection connection, FencedWriter writer, TaskLock lock)
       throws SQLException {
-    String unless = survey.noIdleLimitCondition(connection);
+    IdleRule rule = survey.idleRule(connection);
     IdleLimit idle =
-        new IdleLimit(writer.identity().requireMillisLeft("nothing was written"), unless);
+        new IdleLimit(writer.identity().requireMillisLeft("nothing was written"), rule);
     Optional<FenceRecord> row =
         dialects
             .of(connection)

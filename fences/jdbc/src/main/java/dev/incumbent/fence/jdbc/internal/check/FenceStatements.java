@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc.internal.check;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.internal.claims.FenceDatabase;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.IdleRule;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceQueue;
 import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
@@ -50,7 +51,7 @@ public final class FenceStatements {
                 MESSAGE = 'The grant with token ' || wanted_token || ' is stale. Stop the work.';
             ELSIF NOT ({evictable}) THEN
               PERFORM set_config('idle_in_transaction_session_timeout', CAST(LEAST(
-                CAST(split_part(arguments, ' ', 4) AS bigint), NULLIF(CAST(
+                GREATEST(CAST(split_part(arguments, ' ', 4) AS bigint), {minimum}), NULLIF(CAST(
                 1000 * EXTRACT(EPOCH FROM CAST(current_setting('idle_in_transaction_session_timeout')
                 AS interval)) AS bigint), 0)) AS text), true);
             END IF;
@@ -122,8 +123,7 @@ public final class FenceStatements {
     } else {
       return Optional.empty();
     }
-    String evictable =
-        database.survey().evictableCondition().replaceAll("(\\d+)::oid", "CAST($1 AS oid)");
+    IdleRule rule = database.survey().idleRule();
     List<String> statements = new ArrayList<>();
     for (String statement : template.statements()) {
       statements.add(
@@ -136,7 +136,8 @@ public final class FenceStatements {
               .replace("{scope}", HexFormat.of().formatHex(scope.getBytes(StandardCharsets.UTF_8)))
               .replace("{token}", Long.toString(leadership.token().value()))
               .replace("{grant}", leadership.grant().toString())
-              .replace("{evictable}", evictable)
+              .replace("{evictable}", withoutColons(rule.unless()))
+              .replace("{minimum}", withoutColons(rule.minimum()))
               .replace("{idle}", Long.toString(idleLimit.toMillis())));
     }
     return Optional.of(
@@ -145,5 +146,9 @@ public final class FenceStatements {
             List.copyOf(statements),
             template.abort(),
             template.abortPrepared()));
+  }
+
+  private static String withoutColons(String expression) {
+    return expression.replaceAll("(\\d+)::oid", "CAST($1 AS oid)");
   }
 }

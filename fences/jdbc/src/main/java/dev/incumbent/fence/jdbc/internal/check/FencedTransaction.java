@@ -19,6 +19,7 @@ import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
 import dev.incumbent.fence.jdbc.internal.dialects.CommitInDoubt;
 import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.IdleRule;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.TaskLock;
 import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
@@ -210,8 +211,8 @@ public final class FencedTransaction {
     }
   }
 
-  public String noIdleLimitCondition(Connection connection) throws SQLException {
-    return database.survey().noIdleLimitCondition(connection);
+  public IdleRule idleRule(Connection connection) throws SQLException {
+    return database.survey().idleRule(connection);
   }
 
   private OutcomeUnknownException unknown(SQLException e) {

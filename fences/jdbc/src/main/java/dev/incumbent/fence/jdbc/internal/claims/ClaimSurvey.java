@@ -8,6 +8,7 @@ import dev.incumbent.fence.jdbc.internal.connections.HelperThreads;
 import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.EvictionReach;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.IdleRule;
 import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.PgpoolProbe;
@@ -87,7 +88,7 @@ public final class ClaimSurvey {
       }
       done = true;
       // Runs last and is not retried, because the user may not be allowed to list sessions.
-      if (mayDropIdleLimit()) {
+      if (!idleRule().unless().equals(EvictionReach.NO_SESSION)) {
         warnOfPeers(dialect.blockedPeers(claims));
       }
     } catch (SQLException e) {
@@ -129,11 +130,11 @@ public final class ClaimSurvey {
     }
   }
 
-  /** The SQL condition under which a transaction on this connection needs no idle timeout. */
-  public String noIdleLimitCondition(Connection writes) throws SQLException {
+  /** The rule for the idle timeout of a transaction on this connection. */
+  public IdleRule idleRule(Connection writes) throws SQLException {
     FenceDialect dialect = dialects.of(writes);
     if (!dialect.limitsIdling() || config.keepIdleTimeout()) {
-      return EvictionReach.NO_SESSION;
+      return IdleRule.STRICT;
     }
     writers.inspect(writes);
     if (reach == null && config.claims() == config.writes()) {
@@ -149,7 +150,7 @@ public final class ClaimSurvey {
         && !claimer.equals(writes.getMetaData().getUserName())) {
       startRefresh();
     }
-    return evictableCondition();
+    return idleRule();
   }
 
   /** Returns false if the probe for Pgpool-II is due, but the writer's transaction has started. */
@@ -168,12 +169,12 @@ public final class ClaimSurvey {
     }
   }
 
-  /** An SQL condition that is true in the sessions that claims are known to be able to end. */
-  public String evictableCondition() {
+  /** The rule for the idle timeout, by the sessions that claims are known to be able to end. */
+  public IdleRule idleRule() {
     EvictionReach known = reach;
     return known == null || config.keepIdleTimeout() || writers.forbidsTermination()
-        ? EvictionReach.NO_SESSION
-        : known.condition();
+        ? IdleRule.STRICT
+        : known.idleRule();
   }
 
   /** Whether the server has MariaDB's {@code innodb_snapshot_isolation}, on or off. */

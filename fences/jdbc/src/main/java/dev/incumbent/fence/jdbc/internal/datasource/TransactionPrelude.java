@@ -1,6 +1,7 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.IdleRule;
 import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.lang.System.Logger;
@@ -26,11 +27,20 @@ final class TransactionPrelude {
   private static final Map<String, Integer> UNIT_MILLIS =
       Map.of("s", 1_000, "min", 60_000, "h", 3_600_000, "d", 86_400_000);
 
+  private static final String RESTORE =
+      "SELECT set_config('"
+          + IDLE
+          + "', (CASE WHEN %3$s THEN %1$s ELSE LEAST(NULLIF(%1$s, 0), GREATEST(%2$s, %4$s)) END)::text,"
+          + " true) WHERE %3$s OR %4$s > 0";
+
   private final Connection target;
   private boolean isOver;
 
   /** The application's idle timeout while ours replaces it; 0 for none. */
   private @Nullable Long ownIdleMillis;
+
+  /** The lease that remained at {@link #limitIdling}. */
+  private long leaseMillis;
 
   TransactionPrelude(Connection target) {
     this.target = target;
@@ -57,6 +67,7 @@ final class TransactionPrelude {
 
   /** A claim cannot find a session before its check, so the server must end a paused one. */
   void limitIdling(long leaseMillis) throws SQLException {
+    this.leaseMillis = Math.min(leaseMillis, Integer.MAX_VALUE);
     if (ownIdleMillis == null) {
       String shown = show(IDLE);
       ownIdleMillis =
@@ -67,13 +78,12 @@ final class TransactionPrelude {
     UnnamedStatements.execute(target, "SET LOCAL " + IDLE + " = " + millis);
   }
 
-  /** After the check, lifts the limit if a claim can terminate the session. */
+  /** After the check, lifts or raises the limit if a claim can terminate the session. */
   void restoreIdling(FencedTransaction fence) throws SQLException {
     if (ownIdleMillis != null) {
+      IdleRule rule = fence.idleRule(target);
       UnnamedStatements.execute(
-          target,
-          "SELECT set_config('%s', '%s', true) WHERE %s"
-              .formatted(IDLE, ownIdleMillis, fence.noIdleLimitCondition(target)));
+          target, RESTORE.formatted(ownIdleMillis, leaseMillis, rule.unless(), rule.minimum()));
       ownIdleMillis = null;
     }
   }

@@ -294,12 +294,18 @@ public sealed interface FenceDialect
   /** The privilege to grant if this error of {@link #endHolders} is a denial; otherwise empty. */
   String missingRight(SQLException refusal);
 
+  /** How long a transaction that holds the row may stay idle, unless the rule allows more. */
+  record IdleLimit(long millis, IdleRule rule) {}
+
   /**
-   * How long a transaction that holds the row may stay idle.
+   * What a session is allowed because claims can end it, as SQL expressions.
    *
-   * @param unless an {@link EvictionReach#condition}; there is no limit if it is true
+   * @param unless true if it needs no idle limit
+   * @param minimum the least limit, in milliseconds
    */
-  record IdleLimit(long millis, String unless) {}
+  record IdleRule(String unless, String minimum) {
+    public static final IdleRule STRICT = new IdleRule(EvictionReach.NO_SESSION, "0");
+  }
 
   /**
    * The sessions that claims can end.
@@ -307,10 +313,27 @@ public sealed interface FenceDialect
    * @param condition an SQL expression, free of user input, that is true in such a session
    * @param obstacle why the other sessions cannot be ended
    * @param remedy a sentence that says what to change
+   * @param isPooled whether claims go through a pooler
    */
-  record EvictionReach(String condition, String obstacle, String remedy) {
+  record EvictionReach(String condition, String obstacle, String remedy, boolean isPooled) {
+    /**
+     * A full pooler has no connection for a claim, and 0.13.0's claim can miss its holder there.
+     */
+    private static final int POOLED_IDLE_MILLIS = 60_000;
+
     public static final String NO_SESSION = "1 = 0";
     static final EvictionReach ALL = new EvictionReach("1 = 1", "", "");
+
+    EvictionReach(String condition, String obstacle, String remedy) {
+      this(condition, obstacle, remedy, false);
+    }
+
+    public IdleRule idleRule() {
+      return isPooled
+          ? new IdleRule(
+              NO_SESSION, "CASE WHEN " + condition + " THEN " + POOLED_IDLE_MILLIS + " ELSE 0 END")
+          : new IdleRule(condition, "0");
+    }
 
     public static EvictionReach none(String obstacle, String remedy) {
       return new EvictionReach(NO_SESSION, obstacle, remedy);
@@ -380,7 +403,8 @@ public sealed interface FenceDialect
    * every further one adds a round trip to a failover.
    *
    * @param row the committed fence row, read without a lock
-   * @param session the id of the connection's session; arbitrary if there is no row
+   * @param session the id of the connection's session; arbitrary if there is no row, and 0 if a
+   *     pooler may send the next statement to another
    * @param undo the statements that restore the connection's settings
    */
   record ClaimStart(Optional<FenceRecord> row, int session, List<String> undo) {}

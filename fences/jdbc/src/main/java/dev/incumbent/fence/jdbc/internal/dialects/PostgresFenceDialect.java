@@ -41,9 +41,9 @@ public final class PostgresFenceDialect implements FenceDialect {
       "(extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text";
 
   /**
-   * The format argument is the condition under which no idle timeout is needed. The locking
-   * statement also sets the timeout, so that no pause can come between the two. An existing shorter
-   * timeout is kept; 0 means none. The last two settings are for {@link TableProtection}.
+   * The format arguments are those of an {@link IdleRule}. The locking statement also sets the
+   * timeout, so that no pause can come between the two. An existing shorter timeout is kept; 0
+   * means none. The last two settings are for {@link TableProtection}.
    */
   private static final String HOLD =
       "SELECT "
@@ -51,7 +51,7 @@ public final class PostgresFenceDialect implements FenceDialect {
           + ", CASE WHEN %s THEN NULL ELSE"
           + " set_config('idle_in_transaction_session_timeout', LEAST(NULLIF((EXTRACT(EPOCH FROM"
           + " current_setting('idle_in_transaction_session_timeout')::interval) * 1000)::bigint,"
-          + " 0), ?)::text, true) END, pg_current_xact_id(), pg_backend_pid(),"
+          + " 0), GREATEST(?, %s))::text, true) END, pg_current_xact_id(), pg_backend_pid(),"
           + " set_config('incumbent.grant_id', ?, true), set_config('incumbent.scope', scope, true)"
           + (", " + START_TIME + " AS server, " + FenceQueue.SHARED)
           + " FROM {table} WHERE scope = ? FOR SHARE";
@@ -187,7 +187,8 @@ public final class PostgresFenceDialect implements FenceDialect {
    * A blocked claim waits for the scope's {@link FenceQueue}, for the transaction that locked the
    * row, or for an earlier waiter's tuple lock. The chain of earlier waiters is followed to its
    * end. A prepared transaction has process id 0 and cannot be terminated. A session without a lock
-   * on this table is never a holder, regardless of the ids, which a pooler could mix up.
+   * on this table is never a holder. The format arguments select the claim's session, and the
+   * sessions to spare.
    *
    * <p>Each holder is checked again just before it is terminated, in case it now serves another
    * scope.
@@ -196,7 +197,7 @@ public final class PostgresFenceDialect implements FenceDialect {
    * can. The row shows only one such holder at a time, and they can reconnect faster, so all queued
    * writers are ended with it. Otherwise the claim could starve.
    */
-  private static final String END_HOLDERS =
+  private static final String END_HOLDERS_OF =
       """
       WITH RECURSIVE fence AS MATERIALIZED (
         SELECT CAST(? AS integer) AS claim, tableoid AS relation, {key} AS key
@@ -206,7 +207,7 @@ public final class PostgresFenceDialect implements FenceDialect {
          WHERE locktype = 'transactionid' AND NOT granted OR pg_locks.relation = fence.relation
             OR locktype = 'advisory' AND objsubid = 1 AND classid::int8 << 32 | objid::int8 = key
       ), chain(pid, waiter, is_holder) AS (
-        SELECT claim, 0, false FROM fence WHERE claim IN (SELECT pid FROM lock WHERE granted)
+        %s
         UNION
         SELECT blocking.pid, chain.pid, wanted.locktype = 'transactionid'
                OR wanted.locktype = 'advisory' AND blocking.pid = ANY (ARRAY(
@@ -217,7 +218,7 @@ public final class PostgresFenceDialect implements FenceDialect {
          WHERE NOT is_holder AND NOT wanted.granted AND wanted.locktype <> 'relation'
       ), holder AS MATERIALIZED (
         SELECT DISTINCT ON (pid) pid, waiter FROM chain, fence
-         WHERE is_holder AND pid NOT IN (claim, pg_backend_pid())
+         WHERE is_holder AND %s
            AND pid = ANY (ARRAY(SELECT pid FROM lock WHERE granted))
       ), queued AS (
         SELECT pid FROM lock WHERE locktype = 'advisory' AND mode = 'ShareLock' AND NOT granted
@@ -231,6 +232,22 @@ public final class PostgresFenceDialect implements FenceDialect {
       """
           .replace("{key}", FenceQueue.KEY);
 
+  private static final String END_HOLDERS =
+      END_HOLDERS_OF.formatted(
+          "SELECT claim, 0, false FROM fence WHERE claim IN (SELECT pid FROM lock WHERE granted)",
+          "pid NOT IN (claim, pg_backend_pid())");
+
+  /**
+   * Behind a pooler the claim's session is unknown, so the chain starts at every claim in the
+   * scope's queue, and spares them all. A copy of the database has the same key.
+   */
+  private static final String END_HOLDERS_IF_POOLED =
+      END_HOLDERS_OF.formatted(
+          "SELECT pid, 0, false FROM lock JOIN pg_stat_activity USING (pid)"
+              + " WHERE locktype = 'advisory' AND mode = 'ExclusiveLock'"
+              + " AND datname = current_database()",
+          "pid <> pg_backend_pid() AND pid NOT IN (SELECT pid FROM chain WHERE waiter = 0)");
+
   /** Wire-compatible databases whose row locks behave differently. */
   private static final List<String> OTHERS =
       List.of("CockroachDB", "-YB-", "Greenplum", "Redshift", "Materialize", "QuestDB", "CrateDB");
@@ -243,8 +260,8 @@ public final class PostgresFenceDialect implements FenceDialect {
   private final FenceTable table;
   private final String canHold;
 
-  /** The text of {@link #HOLD} for each condition. */
-  private final Map<String, String> holds = new ConcurrentHashMap<>();
+  /** The text of {@link #HOLD} for each rule. */
+  private final Map<IdleRule, String> holds = new ConcurrentHashMap<>();
 
   /** Whether the most recent check ran without a pooler. */
   private volatile boolean isDirect;
@@ -300,7 +317,9 @@ public final class PostgresFenceDialect implements FenceDialect {
   @Override
   public LockedFence hold(Connection connection, String scope, GrantId grant, IdleLimit idle)
       throws SQLException {
-    String sql = holds.computeIfAbsent(idle.unless(), unless -> table.sql(HOLD).formatted(unless));
+    String sql =
+        holds.computeIfAbsent(
+            idle.rule(), it -> table.sql(HOLD).formatted(it.unless(), it.minimum()));
     try (PreparedStatement statement = prepareFrequent(connection, sql)) {
       statement.setLong(1, Math.min(idle.millis(), Integer.MAX_VALUE));
       statement.setString(2, grant.toString());
@@ -379,13 +398,9 @@ public final class PostgresFenceDialect implements FenceDialect {
     try (Statement statement = UnnamedStatements.create(claims);
         ResultSet role = statement.executeQuery(CLAIMER)) {
       role.next();
-      if (!UnnamedStatements.isDirect(claims, role.getInt(4))) {
-        return EvictionReach.none(
-            "claims go through a connection pooler or proxy",
-            "Give claims a data source that connects to PostgreSQL directly.");
-      }
+      boolean isPooled = !UnnamedStatements.isDirect(claims, role.getInt(4));
       if (role.getBoolean(2)) {
-        return EvictionReach.ALL;
+        return new EvictionReach(EvictionReach.ALL.condition(), "", "", isPooled);
       }
       if (!role.getBoolean(5)) {
         return EvictionReach.none(
@@ -396,7 +411,8 @@ public final class PostgresFenceDialect implements FenceDialect {
       return new EvictionReach(
           role.getBoolean(3) ? NO_SUPERUSER : ownRole + NO_SUPERUSER,
           "the role that claims may not terminate the sessions of the role that writes",
-          "Run GRANT pg_signal_backend TO the role that claims, and do not write as a superuser.");
+          "Run GRANT pg_signal_backend TO the role that claims, and do not write as a superuser.",
+          isPooled);
     }
   }
 
@@ -531,9 +547,11 @@ public final class PostgresFenceDialect implements FenceDialect {
         UnnamedStatements.prepare(connection, table.sql(START_CLAIM))) {
       statement.setString(1, scope);
       try (ResultSet rows = statement.executeQuery()) {
-        return rows.next()
-            ? new ClaimStart(Optional.of(FenceTable.record(rows)), rows.getInt(7), List.of())
-            : new ClaimStart(Optional.empty(), 0, List.of());
+        if (!rows.next()) {
+          return new ClaimStart(Optional.empty(), 0, List.of());
+        }
+        int session = UnnamedStatements.isDirect(connection, rows.getInt(7)) ? rows.getInt(7) : 0;
+        return new ClaimStart(Optional.of(FenceTable.record(rows)), session, List.of());
       }
     }
   }
@@ -625,7 +643,8 @@ public final class PostgresFenceDialect implements FenceDialect {
       Connection connection, int waiting, String scope, long token) throws SQLException {
     Set<BlockingSession> found = new LinkedHashSet<>();
     try (PreparedStatement statement =
-        UnnamedStatements.prepare(connection, table.sql(END_HOLDERS))) {
+        UnnamedStatements.prepare(
+            connection, table.sql(waiting == 0 ? END_HOLDERS_IF_POOLED : END_HOLDERS))) {
       statement.setInt(1, waiting);
       statement.setString(2, scope);
       statement.setLong(3, token);
