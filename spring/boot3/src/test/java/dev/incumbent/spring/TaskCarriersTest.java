@@ -17,8 +17,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -174,6 +176,43 @@ class TaskCarriersTest extends TaskFixture {
     Await.until(latest::toString, () -> latest.stream().allMatch(it -> it.get().equals("stored")));
     replica.pause(coordinator);
     Await.until(latest::toString, () -> latest.stream().noneMatch(it -> it.get().equals("stored")));
+  }
+
+  @Test
+  void s3_eachKindOfPeriodicTaskRemembersWhetherItHasWritten() throws Exception {
+    start(Executing.class);
+    Duration period = Duration.ofMillis(50);
+    Map<String, Boolean> mayQuery = new ConcurrentHashMap<>();
+    Map<String, Boolean> expected = new LinkedHashMap<>();
+    Set<String> started = ConcurrentHashMap.newKeySet();
+    for (String bean : SCHEDULERS) {
+      TaskScheduler it = replica.bean(bean, TaskScheduler.class);
+      Map<String, Function<Runnable, Future<?>>> kinds =
+          Map.of(
+              "trigger", task -> it.schedule(task, new PeriodicTrigger(period)),
+              "rate", task -> it.scheduleAtFixedRate(task, period),
+              "delay", task -> it.scheduleWithFixedDelay(task, period));
+      for (var kind : kinds.entrySet()) {
+        for (boolean writes : List.of(false, true)) {
+          String name = bean + " " + kind.getKey() + (writes ? " writer" : " reader");
+          expected.put(name, !writes);
+          Runnable task =
+              () -> {
+                if (Lineage.current().leaderships().getFirst().remaining().isZero()) {
+                  mayQuery.put(name, Lineage.current().mayOnlyQuery());
+                } else if (!started.contains(name) && (!writes || write().equals("stored"))) {
+                  started.add(name);
+                }
+              };
+          var _ = work.ask(() -> kind.getValue().apply(task));
+        }
+      }
+    }
+    Await.until(started::toString, () -> started.size() == expected.size());
+    replica.pause(coordinator);
+
+    Await.until(mayQuery::toString, () -> mayQuery.size() == expected.size());
+    assertThat(mayQuery).isEqualTo(expected);
   }
 
   @Test

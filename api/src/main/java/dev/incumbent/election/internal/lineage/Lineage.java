@@ -13,6 +13,7 @@ import java.util.concurrent.Delayed;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RunnableScheduledFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@link #submit} for a task that is queued to run once, as soon as possible;
  *   <li>{@link #enter} around a delayed task, or around each step of a pipeline or coroutine;
- *   <li>{@code renewed().enter()} around each execution of a periodic task.
+ *   <li>{@link #periodic} for a periodic task, and {@code renewed().enter()} around each execution.
  * </ul>
  *
  * <p>{@link #carry} does all this for a {@link Runnable}. The fence reports rejections itself.
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: immutable.
  */
 public final class Lineage {
-  public static final Lineage NONE = new Lineage(List.of(), Set.of(), null, false);
+  public static final Lineage NONE = new Lineage(List.of(), Set.of(), null, false, null);
 
   /** Outermost first. Each is a {@link FencedLeadership} or a {@link RememberedLeadership}. */
   private final List<Leadership> leaderships;
@@ -48,6 +49,9 @@ public final class Lineage {
   /** It is or descends from a periodic execution that began after its leadership had ended. */
   final boolean isLeftOver;
 
+  /** The periodic task that this one is, or descends from. */
+  private final @Nullable PeriodicTask periodic;
+
   /** Restores the thread's earlier state. Close it once, on the same thread, in reverse order. */
   public interface Scope extends AutoCloseable {
     @Override
@@ -58,10 +62,12 @@ public final class Lineage {
       List<Leadership> leaderships,
       Set<Integer> chain,
       @Nullable Lineage scheduled,
-      boolean isLeftOver) {
+      boolean isLeftOver,
+      @Nullable PeriodicTask periodic) {
     this.leaderships = leaderships;
     this.chain = chain;
     this.scheduled = scheduled;
+    this.periodic = periodic;
     this.isLeftOver = isLeftOver;
   }
 
@@ -75,11 +81,11 @@ public final class Lineage {
             .distinct()
             .filter(it -> !tasks(it).isDetached())
             .toList();
-    return new Lineage(changed, chain, null, isLeftOver);
+    return new Lineage(changed, chain, null, isLeftOver, periodic);
   }
 
   Lineage withChain(Set<Integer> steps) {
-    return new Lineage(leaderships, Set.copyOf(steps), null, isLeftOver);
+    return new Lineage(leaderships, Set.copyOf(steps), null, isLeftOver, periodic);
   }
 
   /**
@@ -174,7 +180,48 @@ public final class Lineage {
     if (isEmpty()) {
       return work;
     }
-    return () -> LeadershipScope.runTask((isPeriodic ? renewed() : this).enter(), work);
+    Lineage own = isPeriodic ? periodic(work) : this;
+    return () -> LeadershipScope.runTask((isPeriodic ? own.renewed() : own).enter(), work);
+  }
+
+  /**
+   * Returns this lineage for a periodic task. One that schedules itself again keeps its history.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  public Lineage periodic(Object task) {
+    return periodic != null && periodic.task == task
+        ? this
+        : new Lineage(leaderships, chain, scheduled, isLeftOver, new PeriodicTask(task));
+  }
+
+  /**
+   * Whether a fence would reject the task, but may run its queries where they cannot write. A guess
+   * may be an unrelated request, and a periodic task that has never written may refresh a cache.
+   */
+  public boolean mayOnlyQuery() {
+    return isLost()
+        && ((periodic != null && !periodic.hasWritten && !periodic.wasRejected)
+            || leaderships.stream().filter(Lineage::rejectsTasks).allMatch(Lineage::isGuess));
+  }
+
+  /** Records a statement or call that is about to run, or be rejected. */
+  public void noteStatement(BooleanSupplier isQuery) {
+    if (periodic != null && !periodic.hasWritten && !isQuery.getAsBoolean()) {
+      if (isLost()) {
+        periodic.wasRejected = true;
+      } else {
+        periodic.hasWritten = true;
+      }
+    }
+  }
+
+  private boolean isLost() {
+    return leaderships.stream().anyMatch(Lineage::rejectsTasks);
+  }
+
+  private static boolean rejectsTasks(Leadership work) {
+    // In this order, because a lock detaches its tasks before it ends.
+    return work.remaining().isZero() && !isExempt(work) && !tasks(work).isDetached();
   }
 
   /** A task that {@link #bind} has wrapped. Discard its submission if it will never run. */
@@ -218,7 +265,10 @@ public final class Lineage {
     Lineage now =
         transform(all -> all.map(RememberedLeadership::withoutExemption).map(Lineage::renew));
     boolean hasEnded = now.leaderships.stream().anyMatch(it -> it.remaining().isZero());
-    return new Lineage(now.leaderships, chain, this, hasEnded);
+    if (periodic != null && !hasEnded) {
+      periodic.wasRejected = false;
+    }
+    return new Lineage(now.leaderships, chain, this, hasEnded, periodic);
   }
 
   private static Leadership renew(Leadership work) {
@@ -268,8 +318,7 @@ public final class Lineage {
    * Throws unless a leadership of a lineage is valid or exempt, or its tasks have been detached.
    */
   public static void requireValid(Leadership work) {
-    // In this order, because a lock detaches its tasks before it ends.
-    if (work.remaining().isZero() && !isExempt(work) && !tasks(work).isDetached()) {
+    if (rejectsTasks(work)) {
       String message = work + " is no longer valid";
       Failure lost = new Failure(FailureCode.LEADERSHIP_LOST, message, "" + work.token(), "");
       throw rejected(work, lost.toException());

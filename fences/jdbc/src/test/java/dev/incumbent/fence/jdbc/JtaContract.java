@@ -12,6 +12,7 @@ import com.arjuna.ats.internal.arjuna.objectstore.VolatileStore;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionManagerImple;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionSynchronizationRegistryImple;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.StaleTokenException;
@@ -132,6 +133,29 @@ abstract class JtaContract {
     MANAGER.commit();
 
     assertThat(seen).containsExactly(0, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  final void s3_aLostPeriodicTaskQueriesIfItsTransactionCanBeReadOnly(boolean isXa)
+      throws Exception {
+    start(isXa);
+    TestLeadership work = scene.leadership(5);
+    Lineage periodic = CurrentLeadership.call(work, Lineage::capture).periodic(this);
+    work.giveUp("expired");
+    MANAGER.begin();
+    try (var _ = periodic.renewed().enter()) {
+      SqlDialect dialect = database().dialect();
+      if (dialect == SqlDialect.POSTGRESQL || (dialect != SqlDialect.H2 && !isXa)) {
+        assertThat(FencedDataSourceContract.count(scene)).isZero();
+        MANAGER.commit();
+      } else {
+        assertThatThrownBy(() -> FencedDataSourceContract.count(scene))
+            .isInstanceOf(LeadershipLostException.class);
+        MANAGER.rollback();
+      }
+    }
+    insert(scene, "of a request", 0);
   }
 
   @ParameterizedTest

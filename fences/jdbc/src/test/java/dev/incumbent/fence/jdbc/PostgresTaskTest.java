@@ -81,6 +81,24 @@ final class PostgresTaskTest extends TaskContract.WithSessions {
   }
 
   @Test
+  void s3_checksAStatementThatIsRetriedForItsOutdatedPlan() throws Exception {
+    String table = "t" + UUID.randomUUID().toString().replace("-", "");
+    database().run("CREATE TABLE " + table + " (i int)");
+    try (Connection connection = scene.dataSource().getConnection();
+        PreparedStatement insert =
+            connection.prepareStatement("INSERT INTO " + table + " VALUES (1) RETURNING *")) {
+      for (int i = 0; i < 8; i++) {
+        inTask(work, insert::execute);
+      }
+      database().run("ALTER TABLE " + table + " ADD j int");
+      scene.claim(6);
+
+      assertThatThrownBy(() -> inTask(work, insert::execute))
+          .isInstanceOf(StaleTokenException.class);
+    }
+  }
+
+  @Test
   void aScriptCanLeaveItsTransactionOpen() throws Exception {
     try (Connection connection = scene.dataSource().getConnection()) {
       inTask(

@@ -200,6 +200,23 @@ abstract class TaskContract {
         .isInstanceOf(StaleTokenException.class);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  final void s3_rejectsALostPeriodicTasksQueryWithoutReadOnlyTransactions(boolean isAutocommit)
+      throws Exception {
+    assumeTrue(Set.of(SqlDialect.H2, SqlDialect.SQLITE).contains(database().dialect()));
+    Lineage periodic = CurrentLeadership.call(work, Lineage::capture).periodic(this);
+    work.giveUp("expired");
+    try (Connection connection = scene.dataSource().getConnection();
+        var _ = periodic.renewed().enter()) {
+      connection.setAutoCommit(isAutocommit);
+
+      assertThatThrownBy(() -> scene.ledger().read(connection))
+          .isInstanceOf(LeadershipLostException.class);
+      assertThat(connection.getAutoCommit()).isEqualTo(isAutocommit);
+    }
+  }
+
   @Test
   final void tasksCanReadWhileTheirLeaderWaitsInATransaction() throws Exception {
     try (Connection leaders = scene.lead(5, scene.dataSource()::getConnection)) {

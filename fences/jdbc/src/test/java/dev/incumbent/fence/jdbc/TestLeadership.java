@@ -20,13 +20,23 @@ import java.util.function.Consumer;
 final class TestLeadership implements Leadership, FencedLeadership {
   static final String ADVICE = "Start it in runDetached.";
 
-  private final StartedTasks tasks = new StartedTasks(Optional::empty, () -> ADVICE);
+  private final StartedTasks tasks = new StartedTasks(this::findSuccessor, () -> ADVICE);
   private final FencedWriter writer;
+  private volatile Optional<Leadership> successor = Optional.empty();
   private volatile boolean stopped;
   private volatile boolean givenUp;
 
   TestLeadership(FencedWriter writer) {
     this.writer = writer;
+  }
+
+  /** This replica leads the election again. */
+  void reelect(TestLeadership next) {
+    successor = Optional.of(next);
+  }
+
+  private Optional<Leadership> findSuccessor() {
+    return successor.filter(it -> !it.remaining().isZero());
   }
 
   void stop() {

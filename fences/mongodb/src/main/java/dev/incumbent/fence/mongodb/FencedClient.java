@@ -130,6 +130,7 @@ final class FencedClient implements InvocationHandler {
     Lineage tasks = Lineage.ofWrite();
     boolean isLeader = LeadershipFrame.innermost() != null;
     if ((isLeader || !tasks.isEmpty()) && isUnfencedWrite(effect(method, arguments))) {
+      tasks.noteStatement(() -> false);
       tasks.leaderships().forEach(Lineage::requireValid);
       if (isLeader || tasks.leaderships().stream().anyMatch(this::needsTransaction)) {
         reject(method, arguments, "it is a leader's write outside a fenced transaction");

@@ -112,7 +112,8 @@ final class SchedulerLineage {
       // A bean of any scope keeps its schedule after the work that first uses it.
       Lineage own = BeanCreation.forget(lineage, AbstractAutowireCapableBeanFactory.class);
       if (!own.isEmpty()) {
-        wrap(call, () -> own.renewed().enter());
+        Lineage periodic = own.periodic(Objects.requireNonNull(arguments[0]));
+        wrap(call, () -> periodic.renewed().enter());
       }
       return call.proceed();
     }

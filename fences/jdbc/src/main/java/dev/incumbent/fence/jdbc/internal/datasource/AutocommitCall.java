@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fence.jdbc.internal.FenceRefusals;
 import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
@@ -30,6 +31,7 @@ final class AutocommitCall {
   private final Method method;
   private final @Nullable Object @Nullable [] args;
   private final @Nullable KeptWarnings warnings;
+  private DriverCall first = () -> null;
   private boolean mayRetry;
 
   /**
@@ -48,6 +50,12 @@ final class AutocommitCall {
     this.warnings = warnings;
   }
 
+  /** Adds a step that precedes the statement in its transaction. */
+  AutocommitCall after(DriverCall step) {
+    first = step;
+    return this;
+  }
+
   /** Retries once if a prepared plan is outdated, as PostgreSQL's driver does in this mode. */
   @Nullable Object execute(
       ConnectionTransaction transaction,
@@ -63,6 +71,7 @@ final class AutocommitCall {
             && !hasStream
             && PostgresDriver.isBehind(target)
             && !SqlCommands.mayBeScript(commands.getFirst());
+    Lineage tasks = transaction.tasks.lineage;
     try {
       return transaction.executeAlone(writer, commands, statement, isData, this::run);
     } catch (SQLException e) {
@@ -71,10 +80,12 @@ final class AutocommitCall {
       }
     }
     mayRetry = false;
+    transaction.tasks.lineage = tasks;
     return transaction.executeAlone(writer, commands, statement, isData, this::run);
   }
 
   private @Nullable Object run() throws Throwable {
+    var _ = first.run();
     Object result;
     if (mayRetry && DriverProxy.isOf(ApplicationPool.HIKARI_PACKAGE, statement)) {
       // HikariCP would close the connection if it saw the error of an outdated plan.

@@ -12,6 +12,7 @@ import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;
 import dev.incumbent.fence.jdbc.internal.connections.JtaEnlistment;
 import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
 import dev.incumbent.fence.jdbc.internal.datasource.ElectionRows.ElectionRow;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
@@ -105,6 +106,9 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
 
   /** The transaction is that of {@link #executeAlone}. */
   private boolean isAlone;
+
+  /** {@link #tryMakeReadOnly} has succeeded, and no error can have ended the transaction since. */
+  boolean isReadOnly;
 
   private Demarcation demarcation = Demarcation.JDBC;
 
@@ -526,10 +530,29 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
     }
   }
 
+  /** Whether a lost task's query would have a transaction without the work of anyone else. */
+  boolean mayBecomeReadOnly() throws SQLException {
+    return refusal == null
+        && !isBegunByCommand()
+        && !tasks.isAutocommitByCommand
+        && (target.getAutoCommit() || (tasks.isEmpty() && (isReadOnly || !hasUnfencedWork)));
+  }
+
+  /** See {@link FenceDialect#tryMakeReadOnly}. A JTA transaction may have ended unseen. */
+  boolean tryMakeReadOnly() throws SQLException {
+    if (!isReadOnly || enlistment.isActive()) {
+      isReadOnly = rows.dialect(target).tryMakeReadOnly(target);
+    }
+    return isReadOnly;
+  }
+
   /** A task that commits the work of others is checked too, as a leader would be. */
   private void noteCommittingTask() throws SQLException {
     Lineage own = Lineage.ofWrite();
-    if (!own.isEmpty() && (writer != null || hasUnfencedWork || session.hasOpenTransaction())) {
+    if (own.isEmpty() || (isReadOnly && !session.hasUnseenWrites())) {
+      return;
+    }
+    if (writer != null || hasUnfencedWork || session.hasOpenTransaction()) {
       tasks.lineage = tasks.lineage.with(own);
     }
   }
@@ -715,6 +738,7 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
     hasUnreportedLoss = false;
     hasChangedRows = false;
     isManaged = false;
+    isReadOnly = false;
     demarcation = Demarcation.JDBC;
     hasUnfencedWork = false;
   }

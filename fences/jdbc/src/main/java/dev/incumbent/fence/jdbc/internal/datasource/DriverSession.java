@@ -66,8 +66,13 @@ final class DriverSession {
       return false;
     }
     Optional<Boolean> known = PostgresDriver.findIsInTransaction(target);
-    if (known.isPresent() || !mayBeExposed()) {
-      return known.orElse(false);
+    return known.isPresent() ? known.get() : hasUnseenWrites();
+  }
+
+  /** Whether a driver's object may have written in the open transaction. */
+  boolean hasUnseenWrites() throws SQLException {
+    if (!mayBeExposed()) {
+      return false;
     }
     FenceDialect dialect = rows.dialect(target);
     return (isExposed || dialect instanceof PostgresFenceDialect) && dialect.hasWritten(target);

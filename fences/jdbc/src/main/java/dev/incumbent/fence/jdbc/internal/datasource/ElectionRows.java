@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc.internal.datasource;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Names;
 import dev.incumbent.error.Failure;
+import dev.incumbent.error.RejectedException;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fence.jdbc.internal.FenceRefusals;
@@ -93,6 +94,16 @@ public final class ElectionRows {
   /** Whether the connection's database may have the leadership's claim. Costs no statement. */
   boolean canCheck(Connection connection, Leadership leadership) throws SQLException {
     return hasClaimed(leadership) && database.dialects().isKnownProduct(connection);
+  }
+
+  /** Whether {@link #dialect} fits the connection. Detects it if no claim has. */
+  boolean isKnownProduct(Connection connection) throws SQLException {
+    try {
+      var _ = dialect(connection);
+    } catch (RejectedException _) {
+      return false;
+    }
+    return database.dialects().isKnownProduct(connection);
   }
 
   /** Tasks lock a row only while they commit, so on H2 they share the last one that is free. */

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
 import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
@@ -152,7 +153,15 @@ final class StatementCalls implements InvocationHandler {
       Method method,
       @Nullable Object @Nullable [] args)
       throws Throwable {
-    boolean isTask = transaction.tasks.note(commands.getFirst());
+    Lineage own = Lineage.ofWrite();
+    String sql = commands.getFirst();
+    if (writer == null && own.mayOnlyQuery() && SqlCommands.isPureQuery(sql)) {
+      Object result = new TaskStatement(this, commands, method, args).tryQuery(own);
+      if (result != null) {
+        return result;
+      }
+    }
+    boolean isTask = transaction.tasks.note(own, sql);
     return isTask && writer == null
         ? new TaskStatement(this, commands, method, args).execute(0)
         : execute(writer, commands, method, args);

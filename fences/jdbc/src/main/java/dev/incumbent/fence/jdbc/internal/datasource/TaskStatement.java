@@ -1,12 +1,14 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
+import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fence.jdbc.internal.datasource.TransactionTasks.PartialFailure;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import java.lang.reflect.Method;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
@@ -14,12 +16,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One execution of a statement whose task has a valid lease. It chooses when to check the task, so
- * that the check covers whatever the statement commits (S-3).
+ * One execution of a task's statement. It chooses when to check the task, so that the check covers
+ * whatever the statement commits (S-3).
  *
  * <p>Threads: not thread-safe.
  */
 final class TaskStatement {
+  /** The database cannot make the transaction read-only. */
+  private static final class NotReadOnly extends Exception {
+    private static final long serialVersionUID = 1;
+  }
+
   private final StatementCalls calls;
   private final FencedConnection connection;
   private final ConnectionTransaction transaction;
@@ -87,6 +94,58 @@ final class TaskStatement {
       return streamed;
     }
     return executeAlone(sql, kept, canRepeat, batchSize);
+  }
+
+  /**
+   * Runs the query of a task that {@linkplain Lineage#mayOnlyQuery may only query}, in a
+   * transaction that cannot write, and so needs no check. Returns null if the caller has to reject
+   * it.
+   */
+  @Nullable Object tryQuery(Lineage lost) throws Throwable {
+    if (!transaction.mayBecomeReadOnly()
+        || !connection.rows.isKnownProduct(connection.target)
+        || calls.statement.getResultSetConcurrency() == ResultSet.CONCUR_UPDATABLE) {
+      return null;
+    }
+    tasks.lineage = Lineage.NONE;
+    tasks.managed = Lineage.NONE;
+    try {
+      if (transaction.isInAutocommit()) {
+        return queryAlone();
+      }
+      return transaction.tryMakeReadOnly() ? runUnchecked() : null;
+    } catch (NotReadOnly _) {
+      return null;
+    } catch (SQLException e) {
+      transaction.isReadOnly = false;
+      if (SqlStates.isReadOnly(e)) {
+        // It calls a function that writes.
+        var _ = tasks.note(lost, "");
+      }
+      throw e;
+    }
+  }
+
+  private @Nullable Object queryAlone() throws Throwable {
+    connection.warnings.clear();
+    boolean isMysql = connection.rows.dialect(connection.target) instanceof MysqlFenceDialect;
+    Object streamed = isMysql ? calls.tryStream(null, commands.getFirst(), method, args) : null;
+    if (streamed != null) {
+      return streamed;
+    }
+    KeptWarnings kept = isMysql ? connection.warnings : null;
+    try {
+      return new AutocommitCall(connection.target, calls.statement, method, args, kept)
+          .after(() -> {
+            if (!transaction.tryMakeReadOnly()) {
+              throw new NotReadOnly();
+            }
+            return null;
+          })
+          .execute(transaction, null, commands, calls.batch.hasStream);
+    } catch (PartialFailure e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
   }
 
   private @Nullable Object executeInTransaction(boolean mayCommit) throws Throwable {

@@ -82,11 +82,16 @@ final class TransactionTasks {
    * @return whether this connection has to check a task at the commit
    */
   boolean note(String sql) throws SQLException {
-    Lineage own = Lineage.ofWrite();
+    return note(Lineage.ofWrite(), sql);
+  }
+
+  /** Like {@link #note(String)}, for a thread whose lineage is known. */
+  boolean note(Lineage own, String sql) throws SQLException {
     managed = Lineage.NONE;
     if ((own.isEmpty() && lineage.isEmpty()) || SqlCommands.onlyRollsBack(sql)) {
       return false;
     }
+    own.noteStatement(() -> SqlCommands.isPureQuery(sql));
     lineage = own.with(transaction.isInAutocommit() ? Lineage.NONE : lineage);
     if (lineage.isEmpty()) {
       return false;

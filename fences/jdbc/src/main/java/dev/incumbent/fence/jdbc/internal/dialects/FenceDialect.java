@@ -152,6 +152,14 @@ public sealed interface FenceDialect
     return true;
   }
 
+  /**
+   * Makes the server reject every write until the transaction ends, even that of a function.
+   * Returns false, without an effect, if that is impossible.
+   */
+  default boolean tryMakeReadOnly(Connection connection) throws SQLException {
+    return false;
+  }
+
   /** Whether the connection is in a transaction with uncommitted changes. */
   boolean hasWritten(Connection connection) throws SQLException;
 

@@ -357,6 +357,20 @@ public final class MysqlFenceDialect implements FenceDialect {
     }
   }
 
+  /**
+   * {@code START TRANSACTION} would commit an open transaction. A chained commit would leave a
+   * read-only one to the connection's next user.
+   */
+  @Override
+  public boolean tryMakeReadOnly(Connection connection) throws SQLException {
+    if (UnnamedStatements.isTrue(connection, "SELECT @@completion_type = 'CHAIN'")
+        || hasWritten(connection)) {
+      return false;
+    }
+    UnnamedStatements.execute(connection, "START TRANSACTION READ ONLY");
+    return true;
+  }
+
   /** {@code SET TRANSACTION} fails inside a transaction that has read or written a table. */
   @Override
   public boolean hasWritten(Connection connection) throws SQLException {

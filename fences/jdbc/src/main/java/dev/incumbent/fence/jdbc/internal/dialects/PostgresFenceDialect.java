@@ -434,6 +434,12 @@ public final class PostgresFenceDialect implements FenceDialect {
         : others;
   }
 
+  @Override
+  public boolean tryMakeReadOnly(Connection connection) throws SQLException {
+    UnnamedStatements.execute(connection, "SET TRANSACTION READ ONLY");
+    return true;
+  }
+
   /** Locking a row also assigns a transaction id, and so counts as a write. */
   @Override
   public boolean hasWritten(Connection connection) throws SQLException {

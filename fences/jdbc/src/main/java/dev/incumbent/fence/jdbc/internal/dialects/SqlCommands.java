@@ -168,6 +168,11 @@ public final class SqlCommands {
         && unquoted(text).noneMatch(ROW_LOCK.asPredicate());
   }
 
+  /** Whether it is exactly one query, which shows no sign of a write or a lock. */
+  public static boolean isPureQuery(String sql) {
+    return isSingleSelect(sql) && unquoted(sql).noneMatch(SqlCommands::changesRows);
+  }
+
   /** Whether a statement that has returned a result set is a write, as with {@code RETURNING}. */
   public static boolean isReturningWrite(String sql) {
     return WRITE_OR_WITH.matcher(sql).lookingAt()
