@@ -18,9 +18,8 @@
 
   <properties>
     <incumbent.version>0.14.0</incumbent.version>
-    <quarkus.version>3.34.1</quarkus.version>
-    <!-- Quarkus 3.27 calls it junit5. The tests use the deprecated QuarkusUnitTest, because 3.27 lacks its successor. -->
-    <quarkus.junit>junit</quarkus.junit>
+    <!-- QuarkusRelease adapts a copy of this project to the oldest supported release. -->
+    <quarkus.version>4.0.2.1</quarkus.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
@@ -58,7 +57,7 @@
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>
-      <artifactId>quarkus-${quarkus.junit}-internal</artifactId>
+      <artifactId>quarkus-junit-internal</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -84,6 +83,7 @@
         <configuration>
           <!-- On Java 25, Quarkus' pool cannot reset thread locals unless java.lang is open. -->
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1g --add-opens=java.base/java.lang=ALL-UNNAMED</argLine>
+          <!-- Dev Services are off, and the modules exclude their artifacts. -->
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
             <quarkus.devservices.enabled>false</quarkus.devservices.enabled>

@@ -38,11 +38,30 @@ public final class ExampleBuild {
     if (Boolean.getBoolean("frameworks.built")) {
       return sources.resolve("target");
     }
-    Path copy = TARGET.resolve(example);
-    Path log = TARGET.resolve(example + "-build.log");
+    return packageAndTest(copy(sources, example), option);
+  }
+
+  /** Builds the Quarkus example on that release. */
+  static synchronized Path build(QuarkusRelease release) throws Exception {
+    if (release == QuarkusRelease.NEWEST) {
+      return build("quarkus");
+    }
+    Path copy = copy(ROOT.resolve("examples/quarkus"), "quarkus-" + release.version);
+    release.adapt(copy);
+    return packageAndTest(copy, "--no-transfer-progress");
+  }
+
+  private static Path copy(Path sources, String name) throws Exception {
+    Path copy = TARGET.resolve(name);
+    Path log = TARGET.resolve(name + "-build.log");
     run(log, "rm", "-rf", copy, REPOSITORY);
     Files.createDirectories(copy);
     run(log, "cp", "-R", sources.resolve("pom.xml"), sources.resolve("src"), copy);
+    return copy;
+  }
+
+  private static Path packageAndTest(Path copy, String option) throws Exception {
+    Path log = Path.of(copy + "-build.log");
     maven(log, copy, "package", option);
     assertThat(Files.readString(log))
         .as("the example's own tests")
@@ -50,13 +69,16 @@ public final class ExampleBuild {
     return copy.resolve("target");
   }
 
-  /** Runs the tests of a copy of a project in {@code src/test}, and returns Maven's log. */
-  static synchronized String test(String project, String... options) throws Exception {
-    Path copy = TARGET.resolve(project + "-tests");
-    Path log = TARGET.resolve(project + "-tests.log");
+  /** Runs the tests of a copy of {@code src/test/quarkus}, and returns Maven's log. */
+  static synchronized String test(QuarkusRelease release) throws Exception {
+    Path copy = TARGET.resolve("quarkus-tests-" + release.version);
+    Path log = Path.of(copy + ".log");
     run(log, "rm", "-rf", copy, REPOSITORY);
-    run(log, "cp", "-R", TARGET.resolveSibling("src/test").resolve(project), copy);
-    maven(log, copy, "test", options);
+    run(log, "cp", "-R", TARGET.resolveSibling("src/test/quarkus"), copy);
+    release.adapt(copy);
+    // The newest release's extensions for health and Micrometer do not resolve everywhere.
+    String profile = (release == QuarkusRelease.OLDEST ? "-P" : "-P!") + "monitoring";
+    maven(log, copy, "test", "--no-transfer-progress", profile);
     return Files.readString(log);
   }
 

@@ -56,7 +56,7 @@ abstract class FrameworkContract {
   /**
    * Names the example.
    *
-   * @param example its directory in {@code examples}
+   * @param example the name of its logs, and by default its directory in {@code examples}
    * @param jarName its runnable jar, relative to its {@code target}
    */
   FrameworkContract(String example, String jarName) {
@@ -67,7 +67,12 @@ abstract class FrameworkContract {
   @BeforeAll
   @Timeout(3_600)
   void build() throws Exception {
-    jar = ExampleBuild.build(example).resolve(jarName);
+    jar = buildExample().resolve(jarName);
+  }
+
+  /** Returns the build's output directory. */
+  Path buildExample() throws Exception {
+    return ExampleBuild.build(example);
   }
 
   @BeforeEach

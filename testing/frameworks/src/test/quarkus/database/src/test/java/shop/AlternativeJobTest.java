@@ -6,7 +6,7 @@ import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.quarkus.ClusterJob;
 import io.quarkus.arc.Unremovable;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Subclasses that replace a job's bean, as with {@code @Mock}. Quarkus removes one original. */
 public class AlternativeJobTest {
-  @RegisterExtension static final QuarkusUnitTest APPLICATION = Applications.of("");
+  @RegisterExtension static final QuarkusExtensionTest APPLICATION = Applications.of("");
 
   private static final List<Object> RAN = new CopyOnWriteArrayList<>();
 

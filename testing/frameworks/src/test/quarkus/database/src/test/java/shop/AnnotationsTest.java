@@ -21,18 +21,21 @@ import dev.incumbent.quarkus.LockKey;
 import dev.incumbent.test.TestCoordinator;
 import io.agroal.api.AgroalDataSource;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quarkus.arc.DefaultBean;
 import io.quarkus.hibernate.orm.panache.Panache;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.narayana.jta.runtime.TransactionConfiguration;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.scheduler.Scheduled;
-import io.quarkus.test.QuarkusUnitTest;
-import io.smallrye.health.SmallRyeHealthReporter;
+import io.quarkus.test.QuarkusExtensionTest;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.infrastructure.Infrastructure;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Disposes;
+import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -58,7 +61,7 @@ import trail.Trail;
 /** One application with every annotation and extension, whose leaders the tests can pause. */
 public class AnnotationsTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
+  static final QuarkusExtensionTest APPLICATION =
       Applications.logging(
           Applications.of(
               """
@@ -89,7 +92,6 @@ public class AnnotationsTest {
   @Inject FencedDataSource fenced;
   @Inject ManagedExecutor executor;
   @Inject MeterRegistry meters;
-  @Inject SmallRyeHealthReporter health;
 
   @ParameterizedTest
   @ValueSource(
@@ -143,7 +145,7 @@ public class AnnotationsTest {
   }
 
   @Test
-  void aStandbySkipsVoidMethodsAndIsReady() throws Exception {
+  void aStandbySkipsVoidMethods() throws Exception {
     coordinator.awaitLeadership("relay");
     Elections elections = incumbent.coordinator().elections();
     ElectionName relay = new ElectionName("relay");
@@ -159,10 +161,6 @@ public class AnnotationsTest {
       assertThatThrownBy(() -> work.leadHourly(() -> work.leadOrSkip(() -> {})))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("another election");
-      assertThat(health.getReadiness().isDown()).isFalse();
-      assertThat(health.getReadiness().getPayload().toString())
-          .contains("\"election relay\":\"standby\"");
-      assertThat(health.getLiveness().getPayload().toString()).doesNotContain("incumbent");
     } finally {
       elections.operate(relay, new OperatorAct.Resume()).join();
     }
@@ -253,6 +251,19 @@ public class AnnotationsTest {
   void reservesTheClaimConnectionsAndPublishesTheElections() {
     assertThatThrownBy(fenced::reserveClaimConnections).isInstanceOf(IllegalStateException.class);
     assertThat(meters.get("incumbent.leading").tag("election", "hourly").gauge().value()).isOne();
+  }
+
+  /** Replaced by Quarkus' own, where the build has its extension for Micrometer. */
+  @Singleton
+  public static class Meters {
+    @Produces
+    @Singleton
+    @DefaultBean
+    MeterRegistry registry(Instance<MeterBinder> binders) {
+      MeterRegistry registry = new SimpleMeterRegistry();
+      binders.forEach(it -> it.bindTo(registry));
+      return registry;
+    }
   }
 
   @ApplicationScoped

@@ -1,7 +1,7 @@
 package shop;
 
 import dev.incumbent.quarkus.ClusterJob;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.inject.Singleton;
 import jakarta.transaction.Transactional;
 import org.junit.jupiter.api.Test;
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Each attempt would commit its writes, fail to complete, and be repeated. */
 public class DisabledTransactionsTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
+  static final QuarkusExtensionTest APPLICATION =
       Applications.failing(
           "does not take part in transactions", "quarkus.datasource.jdbc.transactions=disabled");
 

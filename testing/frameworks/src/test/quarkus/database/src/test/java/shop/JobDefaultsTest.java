@@ -13,7 +13,7 @@ import dev.incumbent.jobs.RunState;
 import dev.incumbent.quarkus.ClusterJob;
 import dev.incumbent.spi.ForwardingLeadership;
 import io.quarkus.narayana.jta.QuarkusTransaction;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.transaction.Transactional;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 public class JobDefaultsTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
+  static final QuarkusExtensionTest APPLICATION =
       Applications.of("quarkus.hibernate-orm.schema-management.strategy=update", Note.class);
 
   @Inject Jobs jobs;

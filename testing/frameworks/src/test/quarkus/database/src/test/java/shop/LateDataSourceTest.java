@@ -1,12 +1,12 @@
 package shop;
 
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 public class LateDataSourceTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
+  static final QuarkusExtensionTest APPLICATION =
       Applications.failing(
               "Data source 'orders' is not fenced, because the application was built without",
               "quarkus.datasource.orders.db-kind=h2\nquarkus.datasource.orders.jdbc.url=jdbc:h2:mem:late")

@@ -8,7 +8,7 @@ import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.quarkus.LeaderOnly;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A fence alone waits for the lease, so the property must reach the campaign. */
 public class OnSuspicionTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION = Applications.of("incumbent.revocation=on-suspicion");
+  static final QuarkusExtensionTest APPLICATION = Applications.of("incumbent.revocation=on-suspicion");
 
   @Inject Work work;
   @Inject Incumbent incumbent;

@@ -1,7 +1,7 @@
 package shop;
 
 import io.quarkus.arc.Unremovable;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.enterprise.inject.Produces;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 public class ReplacedFenceTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
+  static final QuarkusExtensionTest APPLICATION =
       Applications.failing("ReplacedFenceTest$Rival replaces the fence", "");
 
   @Test

@@ -8,7 +8,7 @@ import io.quarkus.scheduler.Scheduled;
 import io.quarkus.scheduler.ScheduledExecution;
 import io.quarkus.scheduler.Scheduler;
 import io.quarkus.scheduler.SuccessfulExecution;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.enterprise.context.control.ActivateRequestContext;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Which calls a running call of the same method displaces. */
 public class RunningMethodTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION = Applications.of("incumbent.coordinator=mem:running");
+  static final QuarkusExtensionTest APPLICATION = Applications.of("incumbent.coordinator=mem:running");
 
   private static final CountDownLatch TENANTS = new CountDownLatch(2);
   private static final CountDownLatch SKIPPED = new CountDownLatch(2);

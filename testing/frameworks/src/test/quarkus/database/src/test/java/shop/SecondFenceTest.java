@@ -1,7 +1,7 @@
 package shop;
 
 import dev.incumbent.fence.jdbc.FencedDataSource;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Shutdown;
 import jakarta.enterprise.inject.Produces;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The application produces a fence of its own, beside that of the module. */
 public class SecondFenceTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
+  static final QuarkusExtensionTest APPLICATION =
       Applications.failing("IncumbentBeans produces a FencedDataSource", "");
 
   @Test

@@ -14,7 +14,7 @@ import dev.incumbent.quarkus.LeaderOnly;
 import dev.incumbent.test.TestCoordinator;
 import io.agroal.api.AgroalDataSource;
 import io.quarkus.narayana.jta.QuarkusTransaction;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** An XA data source, a pool for claims, a second fence, and the options of a campaign. */
 public class SettingsTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
+  static final QuarkusExtensionTest APPLICATION =
       Applications.of(
           """
           quarkus.datasource.jdbc.transactions=xa
@@ -40,6 +40,7 @@ public class SettingsTest {
           quarkus.datasource.claims.jdbc.url=${quarkus.datasource.jdbc.url}
           quarkus.datasource.claims.jdbc.max-size=3
           quarkus.datasource.claims.jdbc.enable-metrics=true
+          quarkus.datasource.claims.jdbc.metrics.enabled=true
           quarkus.datasource.metrics.enabled=true
           quarkus.hibernate-orm.schema-management.strategy=update
           incumbent.coordinator=mem:unused

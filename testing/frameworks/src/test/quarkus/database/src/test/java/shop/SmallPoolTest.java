@@ -1,12 +1,12 @@
 package shop;
 
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 public class SmallPoolTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
+  static final QuarkusExtensionTest APPLICATION =
       Applications.failing(
           "quarkus.datasource.jdbc.max-size to at least 16",
           "quarkus.datasource.jdbc.max-size=15\nincumbent.jobs.max-concurrent-runs=10");

@@ -7,7 +7,7 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.inject.Inject;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A replica that does not campaign, of an application that has been renamed. */
 public class StagingTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
+  static final QuarkusExtensionTest APPLICATION =
       Applications.of(
           """
           incumbent.campaign=false

@@ -3,7 +3,7 @@ package shop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.quarkus.LeaderOnly;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.sql.Connection;
@@ -17,7 +17,7 @@ public class TaskAtShutdownTest {
   private static final String OUTCOME = "shop.task";
 
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
+  static final QuarkusExtensionTest APPLICATION =
       Applications.of("incumbent.ttl=4s", Note.class)
           .setAfterUndeployListener(
               () -> assertThat(System.clearProperty(OUTCOME)).isEqualTo("stored"));

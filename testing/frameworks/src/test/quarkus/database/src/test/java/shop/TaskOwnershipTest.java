@@ -1,12 +1,13 @@
 package shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.quarkus.LeaderOnly;
 import dev.incumbent.test.TestCoordinator;
 import io.quarkus.narayana.jta.QuarkusTransaction;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Which of a leader's tasks can write after its leadership has ended (S-3). */
 public class TaskOwnershipTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
+  static final QuarkusExtensionTest APPLICATION =
       Applications.of(
           """
           quarkus.hibernate-orm.schema-management.strategy=update
@@ -70,10 +71,13 @@ public class TaskOwnershipTest {
             Note.count();
             renewed.fire(new Renewed(() -> {}, "only a query"));
           });
-      QuarkusTransaction.begin();
-      new Note().persistAndFlush();
-      failed.fire(new Failed("rollback"));
-      QuarkusTransaction.rollback();
+      Runnable failing =
+          () -> {
+            failed.fire(new Failed("rollback"));
+            new Note().persistAndFlush();
+            throw new IllegalStateException("planted");
+          };
+      assertThatThrownBy(() -> renewals.commit(failing)).hasMessage("planted");
     });
     Runnable wake = coordinator.pause("relay");
     Map<String, Boolean> stored = tasks.finish();

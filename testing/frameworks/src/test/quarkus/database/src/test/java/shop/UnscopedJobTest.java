@@ -1,7 +1,7 @@
 package shop;
 
 import dev.incumbent.quarkus.ClusterJob;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.enterprise.context.control.ActivateRequestContext;
 import jakarta.inject.Named;
 import org.junit.jupiter.api.Test;
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Neither of the class's annotations makes it a bean. */
 public class UnscopedJobTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION = Applications.failing("the class is not a bean", "");
+  static final QuarkusExtensionTest APPLICATION = Applications.failing("the class is not a bean", "");
 
   @Test
   void failsTheStart() {}

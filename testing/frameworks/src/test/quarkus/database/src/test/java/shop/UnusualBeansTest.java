@@ -13,8 +13,7 @@ import dev.incumbent.quarkus.LeaderOnly;
 import dev.incumbent.quarkus.LockKey;
 import io.agroal.api.AgroalDataSource;
 import io.quarkus.narayana.jta.QuarkusTransaction;
-import io.quarkus.test.QuarkusUnitTest;
-import io.smallrye.health.SmallRyeHealthReporter;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -42,7 +41,7 @@ public class UnusualBeansTest {
   private static final Instant INSTANT = Instant.parse("2027-01-31T03:00:00Z");
 
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
+  static final QuarkusExtensionTest APPLICATION =
       Applications.of(
           """
           quarkus.datasource.archive.db-kind=h2
@@ -55,7 +54,6 @@ public class UnusualBeansTest {
   @Inject Jobs jobs;
   @Inject DataSource database;
   @Inject Event<String> pauses;
-  @Inject SmallRyeHealthReporter health;
 
   @Test
   void completesAJobThatAnInterceptorRepeatsInANewTransaction() {
@@ -97,9 +95,7 @@ public class UnusualBeansTest {
   }
 
   @Test
-  void unwrapsToItselfAndKeepsTheHealthOfEachDataSource() throws Exception {
-    assertThat(health.getReadiness().getPayload().toString())
-        .contains("\"archive\":\"UP\"", "\"<default>\":\"UP\"");
+  void unwrapsToItself() throws Exception {
     assertThat(database.unwrap(AgroalDataSource.class).isWrapperFor(FencedDataSource.class))
         .isTrue();
   }

@@ -6,7 +6,7 @@ import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.quarkus.ClusterLock;
 import io.quarkus.hibernate.orm.panache.PanacheEntityBase;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.persistence.Entity;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Only Hibernate uses the data source, which Quarkus does not count as a use. */
 public class UnusedFenceTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
-      new QuarkusUnitTest()
+  static final QuarkusExtensionTest APPLICATION =
+      new QuarkusExtensionTest()
           .withEmptyApplication()
           .overrideConfigKey("quarkus.datasource.db-kind", "h2")
           .overrideConfigKey("quarkus.datasource.jdbc.url", "jdbc:h2:mem:unused;DB_CLOSE_DELAY=-1")

@@ -3,7 +3,7 @@ package shop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.quarkus.LeaderOnly;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import io.smallrye.mutiny.Uni;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -12,8 +12,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 public class AsynchronousMethodTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
-      new QuarkusUnitTest()
+  static final QuarkusExtensionTest APPLICATION =
+      new QuarkusExtensionTest()
           .withEmptyApplication()
           .assertException(it ->
               assertThat(it)

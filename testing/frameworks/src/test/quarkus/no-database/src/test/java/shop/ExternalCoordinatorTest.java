@@ -9,7 +9,7 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.quarkus.ClusterLock;
 import dev.incumbent.quarkus.LeaderOnly;
 import dev.incumbent.quarkus.LockKey;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -25,8 +25,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The application has no Agroal, transactions, health checks or Micrometer. */
 public class ExternalCoordinatorTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
-      new QuarkusUnitTest()
+  static final QuarkusExtensionTest APPLICATION =
+      new QuarkusExtensionTest()
           .withEmptyApplication()
           .overrideConfigKey("incumbent.startup-wait", "2m")
           .overrideConfigKey("incumbent.coordinator", "mem:shop")

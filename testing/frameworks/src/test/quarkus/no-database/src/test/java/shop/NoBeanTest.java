@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.quarkus.ClusterJob;
 import dev.incumbent.quarkus.ClusterLock;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.enterprise.inject.Produces;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 public class NoBeanTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
-      new QuarkusUnitTest()
+  static final QuarkusExtensionTest APPLICATION =
+      new QuarkusExtensionTest()
           .withEmptyApplication()
           .assertException(it ->
               assertThat(it)

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.quarkus.ClusterJob;
 import dev.incumbent.quarkus.ClusterLock;
 import dev.incumbent.quarkus.LeaderOnly;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.enterprise.context.ApplicationScoped;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -14,8 +14,8 @@ public class StaticMethodTest {
   private static final String REJECTED = "static method shop.StaticMethodTest$";
 
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
-      new QuarkusUnitTest()
+  static final QuarkusExtensionTest APPLICATION =
+      new QuarkusExtensionTest()
           .withEmptyApplication()
           .assertException(it ->
               assertThat(it)

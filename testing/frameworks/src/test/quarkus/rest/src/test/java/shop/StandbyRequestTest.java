@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.quarkus.LeaderOnly;
-import io.quarkus.test.QuarkusUnitTest;
+import io.quarkus.test.QuarkusExtensionTest;
 import io.quarkus.test.common.http.TestHTTPResource;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.control.ActivateRequestContext;
@@ -22,8 +22,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A replica that does not lead answers no request with a success after it has dropped its work. */
 public class StandbyRequestTest {
   @RegisterExtension
-  static final QuarkusUnitTest APPLICATION =
-      new QuarkusUnitTest()
+  static final QuarkusExtensionTest APPLICATION =
+      new QuarkusExtensionTest()
           .withEmptyApplication()
           .overrideConfigKey("quarkus.http.test-port", "0")
           .overrideConfigKey("incumbent.coordinator", "mem:shop")
