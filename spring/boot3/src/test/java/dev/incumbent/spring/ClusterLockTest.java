@@ -199,7 +199,7 @@ class ClusterLockTest {
   }
 
   @Test
-  void rejectsALockInATransactionExceptInAnOrdinaryTest() {
+  void rejectsALockInATransaction() {
     try (Replica a = start()) {
       TransactionTemplate untouched = a.bean(TransactionTemplate.class);
       assertThatThrownBy(() -> untouched.execute(_ -> a.bean(Orders.class).tryKeys(7)))
@@ -207,9 +207,10 @@ class ClusterLockTest {
           .hasMessageContaining("Put @ClusterLock on the method that begins the transaction");
     }
     try (Replica a = start(List.of(), "incumbent.fenced=false")) {
-      Leadership lock =
-          a.bean(TransactionTemplate.class).execute(_ -> a.bean(Orders.class).tryKeys(7));
-      assertThat(lock.election()).isEqualTo(locks(a).electionOf(7));
+      TransactionTemplate untouched = a.bean(TransactionTemplate.class);
+      assertThatThrownBy(() -> untouched.execute(_ -> a.bean(Orders.class).tryKeys(7)))
+          .as("the properties of a test change nothing")
+          .isInstanceOf(RejectedException.class);
     }
   }
 

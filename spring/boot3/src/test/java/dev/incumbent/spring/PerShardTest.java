@@ -92,13 +92,15 @@ class PerShardTest {
   }
 
   @Test
-  void h5_anUnfencedTestMayCallInsideItsTransaction() {
+  void h5_rejectsTheApplicationsTransactionAlsoInAnUnfencedTest() {
     try (Replica a = start(List.of(Relay.class), "a", COUNT, "incumbent.fenced=false")) {
       Await.until(() -> a.bean(Shards.class).owned().size() == 4);
 
-      a.bean(TransactionTemplate.class).executeWithoutResult(_ -> a.bean(Relay.class).run());
+      TransactionTemplate transaction = a.bean(TransactionTemplate.class);
 
-      assertThat(shardsOf(a, "a")).containsExactly(0, 1, 2, 3);
+      assertThatThrownBy(() -> transaction.executeWithoutResult(_ -> a.bean(Relay.class).run()))
+          .hasMessageContaining("inside a transaction");
+      assertThat(shardsOf(a, "a")).isEmpty();
     }
   }
 

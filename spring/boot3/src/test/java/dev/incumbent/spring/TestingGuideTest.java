@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.error.RejectedException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.TableProtection;
 import dev.incumbent.jobs.JobTester;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -27,6 +29,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
@@ -34,7 +37,9 @@ import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.TestPropertySource;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Runs a user's tests with the properties of the testing guide. It drives Spring's test framework
@@ -86,6 +91,21 @@ class TestingGuideTest {
     } finally {
       context.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
       server.stop();
+    }
+  }
+
+  @Test
+  void onlyTheTestsOwnTransactionMayBeAroundALockOrAShard() throws Exception {
+    url = Replica.memory("guide" + UUID.randomUUID()) + ";USER=sa";
+    new JdbcTemplate(new DriverManagerDataSource(url))
+        .execute("CREATE TABLE entry (what VARCHAR(20))");
+    TestContext context = new TestContextManager(NestingTests.class).getTestContext();
+    try {
+      NestingTests tests = new NestingTests();
+      run(tests);
+      tests.rejectsWhatProductionRejects();
+    } finally {
+      context.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
     }
   }
 
@@ -150,6 +170,73 @@ class TestingGuideTest {
   @TestPropertySource(properties = "other=true")
   static class OtherUserTests extends UserTests {}
 
+  @Import(Caller.class)
+  static class NestingTests extends UserTests {
+    @Autowired Caller caller;
+    @Autowired TransactionTemplate template;
+
+    @Override
+    void callsEachKindOfMethod() {
+      for (Runnable call : calls()) {
+        call.run();
+        caller.supporting(call);
+        caller.suspending(call);
+      }
+      rejectsWhatProductionRejects();
+    }
+
+    void rejectsWhatProductionRejects() {
+      assertThatThrownBy(() -> JobTester.run(jobs, "locking", INSTANT))
+          .hasMessageContaining("Cannot lock 'customers' inside");
+      for (Runnable call : calls()) {
+        List<ThrowingCallable> transactions =
+            List.of(
+                () -> caller.requiring(call),
+                () -> caller.requiringNew(call),
+                () -> template.executeWithoutResult(_ -> call.run()));
+        for (ThrowingCallable transaction : transactions) {
+          assertThatThrownBy(transaction)
+              .isInstanceOf(RejectedException.class)
+              .hasMessageContaining("transaction");
+        }
+      }
+    }
+
+    private List<Runnable> calls() {
+      return List.of(work::charge, work::perShard);
+    }
+  }
+
+  static class Caller {
+    @Autowired Work work;
+
+    @Transactional
+    void requiring(Runnable call) {
+      call.run();
+    }
+
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    void requiringNew(Runnable call) {
+      call.run();
+    }
+
+    @Transactional(propagation = Propagation.SUPPORTS)
+    void supporting(Runnable call) {
+      call.run();
+    }
+
+    @Transactional(propagation = Propagation.NOT_SUPPORTED)
+    void suspending(Runnable call) {
+      call.run();
+    }
+
+    @ClusterJob(name = "locking", cron = "* * * * * *", maxAttempts = 1)
+    @Transactional
+    void job() {
+      work.charge();
+    }
+  }
+
   static class GuideProperties
       implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     @Override
@@ -190,6 +277,12 @@ class TestingGuideTest {
     void locked() {
       assertThatThrownBy(() -> jdbc.execute("SELECT 1 / 0")).hasMessageContaining("by zero");
       jdbc.update("INSERT INTO entry VALUES ('locked')");
+    }
+
+    @ClusterLock(name = "customers", key = "1")
+    @Transactional
+    void charge() {
+      jdbc.update("INSERT INTO entry VALUES ('charge')");
     }
 
     void plain() {

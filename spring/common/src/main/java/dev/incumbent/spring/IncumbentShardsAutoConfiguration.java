@@ -7,6 +7,7 @@ import dev.incumbent.shards.ShardMetrics;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.internal.CampaignParticipant;
 import dev.incumbent.spring.internal.IncumbentProperties;
+import dev.incumbent.spring.internal.TestTransactions;
 import dev.incumbent.spring.internal.shards.PerShardPostProcessor;
 import dev.incumbent.spring.internal.shards.ShardListeners;
 import dev.incumbent.threads.internal.Daemon;
@@ -198,9 +199,10 @@ public class IncumbentShardsAutoConfiguration {
             Shards.of(beans.getBean(Incumbent.class), name)
                 .options(isFast ? options.fastFailover() : options);
         Optional.ofNullable(properties.candidate()).ifPresent(builder::member);
-        // A @Transactional test has one transaction for all shards.
-        if (ClusterLocks.HAS_TRANSACTIONS && !properties.isUnfencedTest()) {
-          builder.transactionCheck(TransactionSynchronizationManager::isActualTransactionActive);
+        if (ClusterLocks.HAS_TRANSACTIONS) {
+          builder.transactionCheck(() ->
+              TransactionSynchronizationManager.isActualTransactionActive()
+                  && !(properties.isUnfencedTest() && TestTransactions.isOnlyTransaction()));
         }
         group.applyTo(builder);
         listeners.applyTo(builder, name);

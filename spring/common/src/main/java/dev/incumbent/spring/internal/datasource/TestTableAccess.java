@@ -3,6 +3,7 @@ package dev.incumbent.spring.internal.datasource;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.internal.lineage.FenceOptOut;
 import dev.incumbent.fence.jdbc.ProtectedTable;
+import dev.incumbent.spring.internal.TestTransactions;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -15,7 +16,6 @@ import java.util.Objects;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.util.ClassUtils;
 
 /**
  * Lets a test without a fence write to protected tables. Its in-memory coordinator has no grant
@@ -26,8 +26,6 @@ import org.springframework.util.ClassUtils;
  */
 @SuppressWarnings("ReferenceEquality")
 final class TestTableAccess {
-  private static final String TEST_TRANSACTION =
-      "org.springframework.test.context.transaction.TestTransaction";
   private static final String FAILED_TRANSACTION = "25P02";
 
   private final DataSource pool;
@@ -75,14 +73,13 @@ final class TestTableAccess {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, calls));
   }
 
-  private boolean isPermitted() throws ReflectiveOperationException {
+  private boolean isPermitted() {
     String election = CurrentLeadership.find().map(it -> it.election().value()).orElse("");
     String group = election.replaceFirst("(?<=/shard/|/lock/)[0-9]+\\z", "");
     if (scopes.contains(election) || scopes.contains(group)) {
       return !FenceOptOut.coversThread();
     }
-    return ClassUtils.isPresent(TEST_TRANSACTION, null)
-        && (Boolean) ClassUtils.forName(TEST_TRANSACTION, null).getMethod("isActive").invoke(null);
+    return TestTransactions.isActive();
   }
 
   /** Always in a transaction, because a session's setting could reach a pooler's other clients. */

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A fence alone waits for the lease, so the property must reach the campaign. */
 public class OnSuspicionTest {
   @RegisterExtension
-  static final QuarkusExtensionTest APPLICATION = Applications.of("incumbent.revocation=on-suspicion");
+  static final QuarkusExtensionTest APPLICATION =
+      Applications.of("incumbent.revocation=on-suspicion");
 
   @Inject Work work;
   @Inject Incumbent incumbent;

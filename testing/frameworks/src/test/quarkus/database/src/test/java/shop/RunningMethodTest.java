@@ -23,7 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Which calls a running call of the same method displaces. */
 public class RunningMethodTest {
   @RegisterExtension
-  static final QuarkusExtensionTest APPLICATION = Applications.of("incumbent.coordinator=mem:running");
+  static final QuarkusExtensionTest APPLICATION =
+      Applications.of("incumbent.coordinator=mem:running");
 
   private static final CountDownLatch TENANTS = new CountDownLatch(2);
   private static final CountDownLatch SKIPPED = new CountDownLatch(2);

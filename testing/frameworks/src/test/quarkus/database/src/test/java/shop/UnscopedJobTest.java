@@ -10,7 +10,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Neither of the class's annotations makes it a bean. */
 public class UnscopedJobTest {
   @RegisterExtension
-  static final QuarkusExtensionTest APPLICATION = Applications.failing("the class is not a bean", "");
+  static final QuarkusExtensionTest APPLICATION =
+      Applications.failing("the class is not a bean", "");
 
   @Test
   void failsTheStart() {}

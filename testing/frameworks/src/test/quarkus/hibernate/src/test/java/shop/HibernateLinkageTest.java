@@ -33,7 +33,8 @@ class HibernateLinkageTest {
     var location = Class.forName(ANY_CLASS).getProtectionDomain().getCodeSource().getLocation();
     try (JarFile jar = new JarFile(Path.of(location.toURI()).toFile())) {
       // Without package-info, whose annotations are absent at run time.
-      List<JarEntry> classes = jar.stream().filter(it -> it.getName().matches("[^-]*\\.class")).toList();
+      List<JarEntry> classes =
+          jar.stream().filter(it -> it.getName().matches("[^-]*\\.class")).toList();
       assertThat(classes).hasSizeGreaterThan(10);
       for (JarEntry entry : classes) {
         var model = ClassFile.of().parse(jar.getInputStream(entry).readAllBytes());
