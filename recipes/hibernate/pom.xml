@@ -49,6 +49,19 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
+      <version>${mysql.driver.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- For MySQL's X protocol only. -->
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-java</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-test-support</artifactId>
       <scope>test</scope>

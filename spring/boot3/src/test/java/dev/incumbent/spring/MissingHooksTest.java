@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionUtils;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.integration.kafka.inbound.KafkaInboundGateway;
 import org.springframework.integration.kafka.inbound.KafkaMessageDrivenChannelAdapter;
 import org.springframework.integration.kafka.inbound.KafkaMessageSource;
@@ -115,8 +116,8 @@ class MissingHooksTest {
   }
 
   private static void runTwoBodies() {
-    new OpenView(null).close();
-    new OpenView(null).close();
+    new OpenView(new StaticListableBeanFactory(), null).close();
+    new OpenView(new StaticListableBeanFactory(), null).close();
   }
 
   /** A polled source has no container, and so needs no hook. */

@@ -56,7 +56,7 @@ final class ClusterLockInterceptor implements MethodInterceptor {
   public @Nullable Object invoke(MethodInvocation invocation) throws Exception {
     Method target = LeaderOnlyInterceptor.targetMethod(invocation);
     ClusterLockMethod method = register(target);
-    GuardedCall call = new GuardedCall(invocation, target);
+    GuardedCall call = new GuardedCall(invocation, target, beans);
     try {
       return method.call(invocation.getArguments(), call);
     } catch (InterruptedException e) {

@@ -34,7 +34,17 @@ public final class BodySessions implements AutoCloseable {
   private static final boolean HAS_HIBERNATE =
       MissingHooks.isPresent("org.hibernate.Session", BodySessions.class.getClassLoader());
 
+  /** Begins the transactions of a view's own manager, whose hooks may choose the tenant. */
+  public interface ViewTransactions {
+    /** For views that are never in a transaction. */
+    ViewTransactions NONE = (_, _, work) -> work.run();
+
+    /** Runs {@code work} in a transaction that uses {@code session} instead of the view. */
+    void run(EntityManager view, EntityManager session, Runnable work);
+  }
+
   private final Supplier<List<EntityManager>> views;
+  private final ViewTransactions transactions;
   private final boolean hasOwnSessions;
   private final BodyEntities entities = BodyEntities.begin();
 
@@ -54,9 +64,11 @@ public final class BodySessions implements AutoCloseable {
    */
   public BodySessions(
       Supplier<List<EntityManager>> views,
+      ViewTransactions transactions,
       boolean hasOwnSessions,
       @Nullable Object @Nullable [] arguments) {
     this.views = views;
+    this.transactions = transactions;
     this.hasOwnSessions = hasOwnSessions;
     try {
       for (EntityManager view : views.get()) {
@@ -74,7 +86,7 @@ public final class BodySessions implements AutoCloseable {
     try {
       SharedSession shared = HAS_HIBERNATE ? SharedSession.of(view) : null;
       if (shared != null) {
-        return shared.enter(entities, hasPlainValues);
+        return shared.enter(entities, hasPlainValues, transactions);
       }
     } catch (LinkageError e) {
       reportChangedHibernate(e);
@@ -128,7 +140,7 @@ public final class BodySessions implements AutoCloseable {
     calls.forEach((view, call) -> {
       if (call != null && hasOwnSessions && hasBegun && !isLost) {
         // Rule 2 covers the entities that this leaves outdated.
-        attempt(call::catchUp);
+        attempt(() -> call.catchUp(transactions));
       }
       Reason reason = isLost ? Reason.LOST : Reason.UNSAVED;
       if (call != null && attempt(() -> call.leave(reason))) {

@@ -152,6 +152,8 @@ record Fingerprints(SessionFactoryImplementor factory) {
   private static boolean roundsTo(Object value, Object stored) {
     if (value instanceof BigDecimal a && stored instanceof BigDecimal b) {
       return b.scale() > 0 && a.setScale(b.scale(), RoundingMode.HALF_UP).compareTo(b) == 0;
+    } else if (value instanceof Double a && stored instanceof Double b) {
+      return areOneReal(a, b) || areOneReal(b, a);
     } else if (value instanceof Date a && stored instanceof Date b) {
       return b.getTime() % 1000 == 0 && Math.abs(a.getTime() - b.getTime()) < 1000;
     } else if (value instanceof Temporal a
@@ -164,14 +166,27 @@ record Fingerprints(SessionFactoryImplementor factory) {
     return false;
   }
 
+  /** PostgreSQL's driver reads a {@code real} as text at first, and in binary later. */
+  private static boolean areOneReal(double binary, double text) {
+    float real = (float) binary;
+    return real == binary && Double.parseDouble(Float.toString(real)) == text;
+  }
+
   private record Column(Type type, Object value) {
     /** The class of a JSON or converted attribute often has no {@code equals}. */
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Column it
           && (type.isEqual(value, it.value)
-              || (type instanceof BasicType<?> basic
-                  && Objects.deepEquals(encode(basic, value), encode(basic, it.value))));
+              || (type instanceof BasicType<?> basic && isEncodedLike(basic, it.value)));
+    }
+
+    private boolean isEncodedLike(BasicType<?> basic, Object other) {
+      Object encoded = encode(basic, value);
+      // A converter that encrypts gives another result each time.
+      return Objects.deepEquals(encoded, encode(basic, other))
+          || (!Objects.deepEquals(encoded, encode(basic, value))
+              && FieldEquality.holds(value, other));
     }
 
     @Override

@@ -67,7 +67,7 @@ final class LastKnownRows {
           !(own instanceof Number)
               && Fingerprints.matches(
                   fingerprints.of(known.type.getPropertyTypes()[i], own), value);
-      if (!isHarmless && !Fingerprints.matches(known.values.get(i), value)) {
+      if (!isHarmless && !OwnWrites.matches(entity, i, known.values.get(i), value)) {
         throw SessionRefresh.conflict(EntityState.name(known.type, i));
       }
     });

@@ -147,7 +147,7 @@ final class Leftovers {
     return stored.isEmpty()
         ? findIfMissing(mark)
         : left.stream()
-            .filter(i -> !Fingerprints.matches(mark.values.get(i), stored.get().get(i)))
+            .filter(i -> !OwnWrites.matches(entity, i, mark.values.get(i), stored.get().get(i)))
             .map(i -> EntityState.name(type, i))
             .findFirst();
   }

@@ -30,10 +30,8 @@ final class MergedValues {
     Map<Integer, @Nullable Object> collections = state.unsaved();
     collections.keySet().removeIf(i -> !state.types[i].isCollectionType());
     Map<Integer, @Nullable Object> values = new HashMap<>();
-    for (int i = 0; i < state.types.length; i++) {
-      if (state.hasNewValue(i)) {
-        values.put(i, state.types[i].deepCopy(state.current[i], state.persister.getFactory()));
-      }
+    for (int i : state.newValues()) {
+      values.put(i, state.types[i].deepCopy(state.current[i], state.persister.getFactory()));
     }
     return () -> {
       values.forEach((i, value) -> state.known[i] = value);

@@ -1,5 +1,6 @@
 package dev.incumbent.hibernate.internal;
 
+import dev.incumbent.fencing.internal.LocalSettings;
 import dev.incumbent.fencing.internal.MissingHooks;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,6 +19,7 @@ import org.hibernate.event.spi.PersistContext;
 import org.hibernate.event.spi.PersistEvent;
 import org.hibernate.event.spi.PersistEventListener;
 import org.hibernate.event.spi.PostLoadEvent;
+import org.hibernate.event.spi.PreInsertEvent;
 import org.hibernate.integrator.spi.Integrator;
 import org.hibernate.service.spi.SessionFactoryServiceRegistry;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,12 @@ public final class SessionListeners implements Integrator {
           EventType.PRE_UPDATE,
           event -> {
             attempt(() -> onUpdate(event.getEntity()));
+            return false;
+          });
+      events.prependListeners(
+          EventType.PRE_INSERT,
+          event -> {
+            attempt(() -> onInsert(event));
             return false;
           });
       events.prependListeners(EventType.PERSIST, saves);
@@ -94,8 +102,19 @@ public final class SessionListeners implements Integrator {
   private static void onLoad(PostLoadEvent event) {
     Object entity = event.getEntity();
     Leftovers.unmark(entity);
+    LoadSettings.record(entity, event.getSession());
     BodyEntities.see(entity, event.getPersister());
     SharedSession.find(event.getSession()).ifPresent(it -> it.afterLoad(entity));
+  }
+
+  private static void onInsert(PreInsertEvent event) {
+    boolean isNeeded = LocalSettings.areInUse() || BodyEntities.isInBody();
+    SessionImplementor session = isNeeded ? MovedMembers.findSession(event) : null;
+    if (session != null) {
+      Object entity = event.getEntity();
+      LoadSettings.record(entity, session);
+      SharedSession.find(session).ifPresent(it -> it.beforeInsert(entity, event.getState().length));
+    }
   }
 
   private static void onUpdate(Object entity) {

@@ -2,19 +2,24 @@ package dev.incumbent.hibernate.internal;
 
 import static dev.incumbent.hibernate.internal.Fingerprints.UNLOADED;
 
+import dev.incumbent.fencing.internal.LocalSettings;
 import jakarta.persistence.OptimisticLockException;
 import java.sql.Blob;
 import java.sql.Clob;
 import java.time.temporal.Temporal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.hibernate.CacheMode;
@@ -31,6 +36,7 @@ import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.event.spi.PostLoadEventListener;
 import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.EntityType;
 import org.hibernate.type.Type;
@@ -61,9 +67,12 @@ final class SessionRefresh {
   private static final String REPLACED =
       "The request changed %s through a reference from before another writer's change. Get the"
           + " value from its entity again after a lock.";
+  private static final String NO_TABLE =
+      "The request changed a %s, which a lock or leadership has detached because it found no table"
+          + " for it. Find the entity again before you change it.";
 
-  /** The SQLSTATEs of a missing table in PostgreSQL, and in MySQL and H2. */
-  private static final List<String> NO_TABLE = List.of("42P01", "42S02");
+  /** The SQLSTATEs of a failed cast, an unknown setting, a missing privilege and a RAISE. */
+  private static final Pattern OF_POLICY = Pattern.compile("22...|42704|42501|P0001");
 
   enum Occasion {
     BEFORE_BODY,
@@ -94,6 +103,9 @@ final class SessionRefresh {
   /** The fingerprint of each compared collection's stored elements. */
   private final IdentityHashMap<PersistentCollection<?>, Object> elements = new IdentityHashMap<>();
 
+  /** Null until an immutable entity differs. */
+  private @Nullable Set<Object> cascadeTargets;
+
   private final SessionImplementor session;
   private final PersistenceContext context;
   private final Fingerprints fingerprints;
@@ -121,33 +133,121 @@ final class SessionRefresh {
 
   /** Uses one query for each class, on the connection of {@code lender}. */
   void run(List<EntityState> states, SessionImplementor lender) {
-    if (states.isEmpty()) {
+    LocalSettings settings = LoadSettings.of(lender);
+    List<EntityState> readable = states.stream().filter(it -> isReadable(it, settings)).toList();
+    if (readable.isEmpty()) {
       return;
     }
     Map<EntityState, Object @Nullable []> values;
     try {
-      values = StoredRows.read(lender, rows -> read(rows, states));
+      values = StoredRows.read(lender, rows -> read(rows, readable));
     } catch (JDBCException e) {
-      if (!NO_TABLE.contains(String.valueOf(e.getSQLState())) || lender.isTransactionInProgress()) {
-        throw e;
-      }
-      // An entity class that only receives a native query's results has no rows to read.
-      var classes = byClass(states);
-      if (classes.size() > 1) {
-        classes.forEach(it -> run(it, lender));
-      }
-      return;
+      throw explain(e, readable, settings);
     }
+    values.entrySet().removeIf(it -> !isSameRow(it.getKey(), it.getValue(), settings, lender));
     values.forEach((state, stored) -> {
       if (stored == null) {
         forget(state);
+      } else if (state.persister.isMutable()) {
+        merge(state, stored);
+      } else if (differs(state, stored) && !isCascadeTarget(state)) {
+        // The id of a view's row can pass to another row. The body's query loads a new object.
+        detach(state, CONFLICT);
       } else {
+        Arrays.fill(stored, UNLOADED);
         merge(state, stored);
       }
     });
   }
 
-  private static Collection<List<EntityState>> byClass(List<EntityState> states) {
+  private boolean isCascadeTarget(EntityState state) {
+    if (cascadeTargets == null) {
+      cascadeTargets = EntityState.findCascadeTargets(session);
+    }
+    return cascadeTargets.contains(state.entity);
+  }
+
+  /** A policy of row-level security often fails if its setting is missing. */
+  private static RuntimeException explain(
+      JDBCException failure, List<EntityState> states, LocalSettings settings) {
+    for (EntityState state : states) {
+      Optional<String> setting = LoadSettings.findDifference(state.entity, settings);
+      if (setting.isPresent() && OF_POLICY.matcher("" + failure.getSQLState()).matches()) {
+        RuntimeException rejection = LoadSettings.rejection(state, setting.get());
+        rejection.addSuppressed(failure);
+        return rejection;
+      }
+    }
+    return failure;
+  }
+
+  /** False under another schema or role. Before a write, the rows decide instead. */
+  private boolean isReadable(EntityState state, LocalSettings settings) {
+    if (occasion.compareTo(Occasion.AFTER_BODY) > 0 || !LoadSettings.isRecorded(state.entity)) {
+      return true;
+    }
+    Optional<String> setting =
+        LoadSettings.findDifference(state.entity, settings)
+            .filter(it -> !LocalSettings.isCustom(it));
+    return setting.isEmpty() || failUnlessAfterBody(LoadSettings.rejection(state, setting.get()));
+  }
+
+  /** False if a difference may mean that the id has led to another row. */
+  private boolean isSameRow(
+      EntityState state,
+      Object @Nullable [] stored,
+      LocalSettings settings,
+      SessionImplementor lender) {
+    Optional<String> setting = LoadSettings.findDifference(state.entity, settings);
+    if (setting.isPresent()
+        && (stored == null || differs(state, stored) || hasOtherElements(state))) {
+      return failUnlessAfterBody(LoadSettings.rejection(state, setting.get()));
+    }
+    return stored == null
+        || !state.persister.isMutable()
+        || !differs(state, stored)
+        || !DerivedRows.includes(state.persister, lender)
+        || failUnlessAfterBody(DerivedRows.rejection(state));
+  }
+
+  /** Whether the row has a value that did not come from this entity. Ignores collections. */
+  private boolean differs(EntityState state, Object[] stored) {
+    return IntStream.range(0, stored.length)
+        .anyMatch(i ->
+            !(state.types[i] instanceof BasicType<?> && Objects.equals(state.known[i], stored[i]))
+                && !isUnchanged(state, i, stored[i])
+                && !fingerprints.isStoredAs(state.types[i], state.current[i], stored[i]));
+  }
+
+  private boolean isUnchanged(EntityState state, int i, @Nullable Object stored) {
+    // Two locators never compare as equal.
+    return stored == UNLOADED
+        || stored instanceof Blob
+        || stored instanceof Clob
+        || fingerprints.isStoredAs(state.types[i], state.known[i], stored)
+        || isOwnWrite(state, i, stored);
+  }
+
+  private boolean isOwnWrite(EntityState state, int i, @Nullable Object stored) {
+    Type type = state.types[i];
+    return OwnWrites.explains(
+        state.entity, i, fingerprints.of(type, state.known[i]), fingerprints.of(type, stored));
+  }
+
+  private boolean hasOtherElements(EntityState state) {
+    return compared(state).stream().anyMatch(it -> !isUnchanged(it, elements.get(it)));
+  }
+
+  private boolean isUnchanged(PersistentCollection<?> own, @Nullable Object stored) {
+    CollectionPersister persister = context.getCollectionEntry(own).getLoadedPersister();
+    return Fingerprints.matches(fingerprints.ofSnapshot(persister, own), stored);
+  }
+
+  static boolean hasLoadedCollection(EntityState state) {
+    return IntStream.range(0, state.types.length).anyMatch(i -> !collections(state, i).isEmpty());
+  }
+
+  static Collection<List<EntityState>> byClass(List<EntityState> states) {
     return states.stream().collect(Collectors.groupingBy(it -> it.persister)).values();
   }
 
@@ -245,8 +345,8 @@ final class SessionRefresh {
 
   private boolean mergeValue(EntityState state, int i, @Nullable Object stored) {
     Type type = state.types[i];
-    // A column can lose a time's zone.
-    if (stored instanceof Temporal
+    // A column can lose a time's zone, and a driver has two forms of a real.
+    if (stored instanceof Temporal || stored instanceof Double
         ? fingerprints.isStoredAs(type, state.known[i], stored)
         : fingerprints.areEqual(type, state.known[i], stored)) {
       return false;
@@ -254,9 +354,11 @@ final class SessionRefresh {
     boolean isLocator = stored instanceof Blob || stored instanceof Clob;
     if (occasion == Occasion.BEFORE_UPDATE
         || (state.hasNewValue(i) && !isSaved(state, i, stored))) {
-      // Two locators never compare as equal.
-      boolean isUnchanged = isLocator || fingerprints.isStoredAs(type, state.known[i], stored);
-      return !isUnchanged && failUnlessAfterBody(state, i);
+      return !isUnchanged(state, i, stored) && failUnlessAfterBody(state, i);
+    } else if (!state.hasNewValue(i)
+        && OwnWrites.isReformatted(state.known[i], stored)
+        && isOwnWrite(state, i, stored)) {
+      return false;
     }
     requireLoadable(state, i);
     needsConnection |= isLocator;
@@ -297,17 +399,19 @@ final class SessionRefresh {
   }
 
   private boolean failUnlessAfterBody(EntityState state, int i) {
+    return failUnlessAfterBody(conflict(EntityState.name(state.persister, i)));
+  }
+
+  private boolean failUnlessAfterBody(RuntimeException failure) {
     if (occasion != Occasion.AFTER_BODY) {
-      throw conflict(EntityState.name(state.persister, i));
+      throw failure;
     }
     return false;
   }
 
   private boolean mergeCollection(
       EntityState state, int i, PersistentCollection<?> own, @Nullable Object stored) {
-    CollectionEntry entry = context.getCollectionEntry(own);
-    CollectionPersister persister = entry.getLoadedPersister();
-    if (Fingerprints.matches(fingerprints.ofSnapshot(persister, own), stored)) {
+    if (isUnchanged(own, stored)) {
       return false;
     } else if (!state.types[i].isCollectionType()) {
       // An embedded value may be immutable, so its collection cannot be replaced.
@@ -322,7 +426,7 @@ final class SessionRefresh {
       return failUnlessAfterBody(state, i);
     }
     requireLoadable(state, i);
-    Object key = entry.getLoadedKey();
+    Object key = context.getCollectionEntry(own).getLoadedKey();
     untrack(own);
     own.clearDirty();
     guardReplaced(state, i, own::isDirty);
@@ -385,27 +489,38 @@ final class SessionRefresh {
         .fireEventOnEachListener(event, PostLoadEventListener::onPostLoad);
   }
 
-  /** The row is gone. A later change fails, as Hibernate's own update would. */
+  /** The row is gone. */
   private void forget(EntityState state) {
-    String name = state.entry.getEntityName();
+    detach(state, CONFLICT);
+    Leftovers.markDeleted(state.entity, state.persister);
+  }
+
+  /** For a class that only receives a native query's results, or that only a tenant has. */
+  void detachWithoutTable(EntityState state) {
+    detach(state, NO_TABLE);
+  }
+
+  /** A later change fails with this message, because it would otherwise be lost. */
+  private void detach(EntityState state, String message) {
+    String explained = message.formatted(state.entry.getEntityName());
     if (occasion == Occasion.BEFORE_UPDATE
         || (occasion != Occasion.AFTER_BODY && state.isUnsaved())) {
-      throw conflict(name);
+      throw new OptimisticLockException(explained);
     }
-    // Not by detach, which cascades.
+    // Not by the session's method, which cascades.
     for (int i = 0; i < state.types.length; i++) {
       EntityState.collections(state.types[i], state.current[i]).forEach(this::untrack);
     }
     context.removeEntityHolder(state.entry.getEntityKey());
     context.removeEntry(state.entity);
-    Leftovers.markDeleted(state.entity, state.persister);
-    List<?> before = fingerprints(state);
-    guards.add(new FlushGuard(() -> !before.equals(fingerprints(state)), CONFLICT.formatted(name)));
+    List<?> before = writableValues(state);
+    guards.add(new FlushGuard(() -> !before.equals(writableValues(state)), explained));
   }
 
-  private List<@Nullable Object> fingerprints(EntityState state) {
+  private List<@Nullable Object> writableValues(EntityState state) {
     Object[] values = EntityState.values(state.persister, state.entity);
     return IntStream.range(0, values.length)
+        .filter(i -> state.persister.isMutable() || state.types[i].isCollectionType())
         .<@Nullable Object>mapToObj(i -> fingerprints.of(state.types[i], values[i]))
         .toList();
   }

@@ -2,6 +2,7 @@ package dev.incumbent.hibernate.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.hibernate.internal.BodySessions.ViewTransactions;
 import dev.incumbent.testing.MysqlServer;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -36,7 +37,8 @@ class MariadbSnapshotTest {
         EntityManager view = factory.createEntityManager()) {
       factory.inTransaction(it -> it.persist(new Purchase()));
       Purchase order = view.find(Purchase.class, 1L);
-      try (var sessions = new BodySessions(() -> List.of(view), false, null)) {
+      try (var sessions =
+          new BodySessions(() -> List.of(view), ViewTransactions.NONE, false, null)) {
         sessions.finish();
       }
       view.getTransaction().begin();

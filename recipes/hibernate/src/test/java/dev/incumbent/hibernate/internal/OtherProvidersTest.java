@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.hibernate.internal.BodySessions.ViewTransactions;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -44,7 +45,8 @@ class OtherProvidersTest {
       for (int call = 1; call <= 2; call++) {
         Note note = new Note();
         note.id = call;
-        try (var sessions = new BodySessions(() -> List.of(view), false, null)) {
+        try (var sessions =
+            new BodySessions(() -> List.of(view), ViewTransactions.NONE, false, null)) {
           view.getTransaction().begin();
           view.persist(note);
           view.getTransaction().commit();
@@ -55,7 +57,8 @@ class OtherProvidersTest {
 
       Note loaded = view.find(Note.class, 1L);
 
-      assertThatThrownBy(() -> new BodySessions(() -> List.of(view), false, null))
+      assertThatThrownBy(
+              () -> new BodySessions(() -> List.of(view), ViewTransactions.NONE, false, null))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("EntityManager.clear()");
       assertThat(view.contains(loaded)).isTrue();

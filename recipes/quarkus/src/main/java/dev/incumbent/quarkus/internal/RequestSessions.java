@@ -2,6 +2,7 @@ package dev.incumbent.quarkus.internal;
 
 import dev.incumbent.election.Leadership;
 import dev.incumbent.hibernate.internal.BodySessions;
+import dev.incumbent.hibernate.internal.BodySessions.ViewTransactions;
 import dev.incumbent.locks.LockAdvice;
 import dev.incumbent.locks.LockBody;
 import io.quarkus.arc.Arc;
@@ -32,7 +33,7 @@ final class RequestSessions implements LockAdvice {
       return body.run(leadership);
     }
     Object[] arguments = body instanceof InterceptedBody method ? method.arguments() : null;
-    try (var sessions = new BodySessions(this::findOpen, true, arguments)) {
+    try (var sessions = new BodySessions(this::findOpen, ViewTransactions.NONE, true, arguments)) {
       T result = body.run(leadership);
       sessions.finish();
       return result;

@@ -2,6 +2,7 @@ package dev.incumbent.spring.internal.jpa;
 
 import dev.incumbent.fencing.internal.MissingHooks;
 import dev.incumbent.hibernate.internal.BodySessions;
+import dev.incumbent.hibernate.internal.BodySessions.ViewTransactions;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionHolder;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.ResourceHolderSupport;
@@ -39,9 +41,10 @@ public final class OpenView implements AutoCloseable {
   /**
    * Brings the sessions up to date. If this throws, the body must not run.
    *
+   * @param beans has the views' transaction managers
    * @param arguments the method's, or null if the body can use any object of its caller
    */
-  public OpenView(@Nullable Object @Nullable [] arguments) {
+  public OpenView(BeanFactory beans, @Nullable Object @Nullable [] arguments) {
     rejectUnknownView();
     if (!clearMyBatisCaches()) {
       throw MissingHooks.rejection(
@@ -52,7 +55,10 @@ public final class OpenView implements AutoCloseable {
       // A connection from before the leadership may lead to a read replica.
       releaseConnection();
       try {
-        sessions = new BodySessions(OpenView::views, isInScope(), arguments);
+        // A lambda, because only an application that has a view needs spring-orm.
+        ViewTransactions transactions =
+            (view, session, work) -> new ManagerTransactions(beans).run(view, session, work);
+        sessions = new BodySessions(OpenView::views, transactions, isInScope(), arguments);
       } catch (RuntimeException e) {
         releaseConnection();
         throw e;
@@ -115,7 +121,7 @@ public final class OpenView implements AutoCloseable {
     return views;
   }
 
-  private static Optional<EntityManager> findOpen(Object ormHolder) {
+  static Optional<EntityManager> findOpen(Object ormHolder) {
     try {
       return ormHolder instanceof EntityManagerHolder holder
           ? Optional.of(holder.getEntityManager()).filter(EntityManager::isOpen)

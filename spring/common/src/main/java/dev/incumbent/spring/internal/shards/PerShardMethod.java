@@ -38,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -65,6 +66,7 @@ final class PerShardMethod {
   private final SkippedCalls skipped;
   private final MethodCalls calls;
   private final PerShardCallers callers;
+  private final BeanFactory beans;
   private final Map<Integer, Integer> failuresInARow = new ConcurrentHashMap<>();
   private final Set<Run> running = ConcurrentHashMap.newKeySet();
 
@@ -87,6 +89,7 @@ final class PerShardMethod {
     skipped = elections.newSkippedCalls();
     calls = elections.watch().calls(new GroupDuty(shards), method);
     callers = new PerShardCallers(method.name(), shards, elections.misuses());
+    beans = elections.beans();
     elections.startWatch();
   }
 
@@ -268,7 +271,8 @@ final class PerShardMethod {
     private void proceed(Shard shard, List<Integer> newlyFailing) throws Exception {
       Run run = new Run(shard.number());
       running.add(run);
-      try (var view = Libraries.HAS_SPRING_JDBC ? new OpenView(invocation.getArguments()) : null;
+      try (var view =
+              Libraries.HAS_SPRING_JDBC ? new OpenView(beans, invocation.getArguments()) : null;
           var connections = new BodyConnections()) {
         var _ = connections.finish(invocation.invocableClone().proceed());
         if (view != null) {

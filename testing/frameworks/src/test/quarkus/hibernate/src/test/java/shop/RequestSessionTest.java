@@ -13,6 +13,7 @@ import io.quarkus.test.QuarkusExtensionTest;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.persistence.Cacheable;
+import jakarta.persistence.Column;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -21,12 +22,15 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.hibernate.SessionFactory;
+import org.hibernate.annotations.Immutable;
+import org.hibernate.annotations.Subselect;
 import org.hibernate.jpa.HibernateHints;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -34,6 +38,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** T-1 for the session that Quarkus keeps for a request, and for its second-level cache. */
 public class RequestSessionTest {
   private static final String URL = "jdbc:h2:mem:sessions;DB_CLOSE_DELAY=-1";
+  private static final String ITEMS =
+      "SELECT row_number() OVER (ORDER BY items) AS id, items FROM Purchase_items";
 
   @RegisterExtension
   static final QuarkusExtensionTest APPLICATION =
@@ -94,6 +100,27 @@ public class RequestSessionTest {
           guard.accept(() -> order().items().size());
           save(order);
         });
+    requests.put(
+        "the database pads what the body and the request save",
+        guard -> {
+          Purchase order = order();
+          guard.accept(() -> save(order.setCode("a")));
+          save(order.setCode("b"));
+          save(order.setCode("c"));
+          guard.accept(() -> save(order.setCode("d")));
+          save(order.setCode("e").mail());
+        });
+    requests.put(
+        "the body inserts an entity",
+        guard -> {
+          var counter = new Counter();
+          counter.id = 2;
+          guard.accept(
+              () -> QuarkusTransaction.requiringNew().run(() -> entities.persist(counter)));
+        });
+    requests.put(
+        "the body changes the rows of an immutable subselect",
+        guard -> assertThat(removeItems(guard, ListedItem.class)).containsExactly("a", "b", "c"));
     requests.put("nobody saves", guard -> guard.accept(() -> order().pay()));
     requests.put(
         "lazy read of the body's entity",
@@ -108,6 +135,26 @@ public class RequestSessionTest {
           guard.accept(() -> change(Purchase::delete));
         });
     return requests;
+  }
+
+  @Test
+  void t1_aChangedRowOfAMutableSubselectRejectsTheCall() {
+    request(() ->
+        assertThatThrownBy(() -> removeItems(orders::locked, MutableItem.class))
+            .hasMessageContaining("@Immutable"));
+  }
+
+  private List<String> removeItems(Guard guard, Class<? extends Supplier<String>> type) {
+    other("INSERT INTO Purchase_items VALUES (1, 'b'), (1, 'c')");
+    List<String> removed = new ArrayList<>();
+    var query = entities.createQuery("from " + type.getSimpleName() + " order by id", type);
+    for (Supplier<String> item : query.getResultList()) {
+      guard.accept(() -> {
+        removed.add(item.get());
+        change(order -> order.items().remove(item.get()));
+      });
+    }
+    return removed;
   }
 
   @Test
@@ -261,6 +308,14 @@ public class RequestSessionTest {
     int amount;
     @ElementCollection List<String> items;
 
+    @Column(columnDefinition = "char(3)")
+    String code;
+
+    public Purchase setCode(String value) {
+      code = value;
+      return this;
+    }
+
     public Purchase pay() {
       paid = true;
       return this;
@@ -293,6 +348,31 @@ public class RequestSessionTest {
     public String toString() {
       return "paid=%s mailed=%s amount=%s %s"
           .formatted(paid, mailed, amount, items.stream().sorted().toList());
+    }
+  }
+
+  @Entity(name = "ListedItem")
+  @Subselect(ITEMS)
+  @Immutable
+  public static class ListedItem implements Supplier<String> {
+    @Id long id;
+    String items;
+
+    @Override
+    public String get() {
+      return items;
+    }
+  }
+
+  @Entity(name = "MutableItem")
+  @Subselect(ITEMS)
+  public static class MutableItem implements Supplier<String> {
+    @Id long id;
+    String items;
+
+    @Override
+    public String get() {
+      return items;
     }
   }
 

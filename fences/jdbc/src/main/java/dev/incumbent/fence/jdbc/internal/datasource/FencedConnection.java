@@ -19,6 +19,7 @@ import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.fence.jdbc.internal.drivers.MysqlLocators;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
+import dev.incumbent.fencing.internal.LocalSettings;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;
@@ -57,6 +58,7 @@ public final class FencedConnection {
   private final Connection fenced;
   final KeptWarnings warnings = new KeptWarnings();
   final StreamedQuery stream;
+  private final SettingStatements settings;
 
   /** The leadership under which the connection was borrowed. */
   private final @Nullable NestedWriters owner;
@@ -75,6 +77,7 @@ public final class FencedConnection {
     this.rows = state.rows();
     this.transaction = new ConnectionTransaction(watched, state, audit, enlistment);
     this.stream = new StreamedQuery(target, transaction.session(), warnings);
+    this.settings = new SettingStatements(target);
     state.transactions().add(transaction);
     this.bound = bound == null ? null : FencedWriter.of(bound);
     this.owner = lastWriter(null);
@@ -174,6 +177,10 @@ public final class FencedConnection {
       requireLockForDriver(method.getName() + "()");
       return pass(target, method, args);
     }
+    if (first == LocalSettings.class) {
+      return method.getName().equals("unwrap") ? settings.current() : Boolean.TRUE;
+    }
+    settings.noteConnectionCall(method.getName(), first);
     transaction.end().noteCall(method.getName(), args != null);
     stream.beforeConnectionCall(method.getName());
     return switch (method.getName()) {
@@ -274,8 +281,8 @@ public final class FencedConnection {
   }
 
   Statement fence(Statement statement, String prepared, PendingBatch batch) {
-    return DriverProxy.before(
-        Statement.class, statement, watching(new StatementCalls(this, statement, prepared, batch)));
+    var calls = settings.observing(prepared, new StatementCalls(this, statement, prepared, batch));
+    return DriverProxy.before(Statement.class, statement, watching(calls));
   }
 
   /** Wraps a result, so that every path back to the connection leads to the fenced one. */

@@ -51,6 +51,8 @@ public final class SqlCommands {
 
   private static final Pattern LOCK = command("LOCK\\b");
 
+  private static final Pattern SET_OR_RESET = command("(?:RE)?SET\\b");
+
   private static final Pattern NO_SNAPSHOT =
       command("(?:SET|RESET|SHOW|LOCK|SAVEPOINT|RELEASE|ROLLBACK)\\b");
 
@@ -220,6 +222,10 @@ public final class SqlCommands {
       }
     }
     return false;
+  }
+
+  public static boolean isSetOrReset(String sql) {
+    return !isPlain(sql) && SET_OR_RESET.matcher(sql).lookingAt();
   }
 
   /** The statements of a script, with their semicolons. Backslash escapes are not recognized. */
