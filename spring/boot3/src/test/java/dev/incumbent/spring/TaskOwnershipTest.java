@@ -9,6 +9,9 @@ import dev.incumbent.micrometer.LeadershipAccessor;
 import dev.incumbent.test.FenceAudit;
 import dev.incumbent.testing.Await;
 import io.micrometer.context.ContextRegistry;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -146,6 +149,16 @@ class TaskOwnershipTest extends TaskFixture {
     });
   }
 
+  /** As an id generator does. */
+  private void insertOnSecondConnection() {
+    try (Connection connection = replica.bean(DataSource.class).getConnection();
+        Statement statement = connection.createStatement()) {
+      statement.execute("INSERT INTO entry VALUES (3)");
+    } catch (SQLException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   private void commitLate(Object event) {
     handedOver.join();
     commit(event);
@@ -209,6 +222,11 @@ class TaskOwnershipTest extends TaskFixture {
         String returning = "SELECT id FROM FINAL TABLE (UPDATE entry SET id = 2)";
         replica.bean(JdbcTemplate.class).queryForList(returning);
         replica.context().publishEvent(new Renewed(late("a write that returns rows")));
+      });
+      transaction(_ -> {
+        insertOnSecondConnection();
+        work.insert();
+        replica.context().publishEvent(new Renewed(late("after a second connection's commit")));
       });
       work.async(() -> {
         commit(ofTask);

@@ -2,20 +2,20 @@ package dev.incumbent.spring.internal.tasks;
 
 import dev.incumbent.election.internal.lineage.CommitCallbacks;
 import dev.incumbent.fencing.internal.FencedCommits;
-import org.jspecify.annotations.Nullable;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Marks the callbacks of a transaction that has committed a fenced write, as {@link
- * CommitCallbacks}. It registers during the commit, because Spring lists the callbacks only
- * afterwards. It comes first among them, and its {@link Last} comes last.
+ * CommitCallbacks}. It can register during the commit, because Spring lists the callbacks again for
+ * each phase. It comes first among them, and its {@link Last} comes last.
  */
 final class CommitSynchronization implements TransactionSynchronization, PriorityOrdered {
-  private static final Runnable REGISTER = CommitSynchronization::register;
+  /** The only one, so that Spring keeps one however often a transaction's work commits. */
+  private static final CommitSynchronization FIRST = new CommitSynchronization();
 
-  private boolean hasBegun;
+  private static final Runnable REGISTER = CommitSynchronization::register;
 
   private CommitSynchronization() {}
 
@@ -26,9 +26,7 @@ final class CommitSynchronization implements TransactionSynchronization, Priorit
   private static void register() {
     if (TransactionSynchronizationManager.isSynchronizationActive()
         && TransactionSynchronizationManager.isActualTransactionActive()) {
-      CommitSynchronization first = new CommitSynchronization();
-      TransactionSynchronizationManager.registerSynchronization(first);
-      TransactionSynchronizationManager.registerSynchronization(new Last(first));
+      TransactionSynchronizationManager.registerSynchronization(FIRST);
     }
   }
 
@@ -39,28 +37,16 @@ final class CommitSynchronization implements TransactionSynchronization, Priorit
 
   @Override
   public void afterCommit() {
-    hasBegun = true;
+    // Only now, because callbacks of the same order run in the order of their registration.
+    TransactionSynchronizationManager.registerSynchronization(new Last());
     CommitCallbacks.begin();
     CommitCallbacks.noteWrite();
   }
 
-  /** All are equal, so that Spring keeps one however often a transaction's work commits. */
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof CommitSynchronization;
-  }
-
-  @Override
-  public int hashCode() {
-    return 0;
-  }
-
-  private record Last(CommitSynchronization first) implements TransactionSynchronization {
+  private static final class Last implements TransactionSynchronization {
     @Override
     public void afterCompletion(int status) {
-      if (first.hasBegun) {
-        CommitCallbacks.end();
-      }
+      CommitCallbacks.end();
     }
   }
 }
