@@ -39,7 +39,7 @@ final class LineageScope implements Lineage.Scope {
 
   private static final ThreadLocal<@Nullable LineageScope> INNERMOST =
       new InheritableThreadLocal<>() {
-        /** It must not read this thread-local, whose map is being copied. */
+        // It must not read this thread-local, whose map is being copied.
         @Override
         protected @Nullable LineageScope childValue(@Nullable LineageScope creator) {
           return creator == null ? null : creator.forNewThread();

@@ -7,7 +7,7 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.quarkus.LeaderOnly;
 import dev.incumbent.test.TestCoordinator;
 import io.quarkus.narayana.jta.QuarkusTransaction;
-import io.quarkus.test.QuarkusExtensionTest;
+import io.quarkus.test.QuarkusUnitTest;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
@@ -25,13 +25,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.microprofile.context.ManagedExecutor;
 import org.eclipse.microprofile.context.ThreadContext;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Which of a leader's tasks can write after its leadership has ended (S-3). */
 public class TaskOwnershipTest {
   @RegisterExtension
-  static final QuarkusExtensionTest APPLICATION =
+  static final QuarkusUnitTest APPLICATION =
       Applications.of(
           """
           quarkus.hibernate-orm.schema-management.strategy=update
@@ -45,6 +46,11 @@ public class TaskOwnershipTest {
   @Inject Event<Renewed> renewed;
   @Inject Event<Failed> failed;
   @Inject TestCoordinator coordinator;
+
+  @AfterEach
+  void releaseTasks() {
+    tasks.release();
+  }
 
   @Test
   void s3_onlyTheTasksOfACommittedWriteAndOfALazyBeanOutliveTheirLeader() throws Exception {
@@ -73,8 +79,8 @@ public class TaskOwnershipTest {
           });
       Runnable failing =
           () -> {
-            failed.fire(new Failed("rollback"));
             new Note().persistAndFlush();
+            failed.fire(new Failed("rollback"));
             throw new IllegalStateException("planted");
           };
       assertThatThrownBy(() -> renewals.commit(failing)).hasMessage("planted");
@@ -196,8 +202,12 @@ public class TaskOwnershipTest {
       }
     }
 
-    Map<String, Boolean> finish() throws Exception {
+    void release() {
       finishing.complete(true);
+    }
+
+    Map<String, Boolean> finish() throws Exception {
+      release();
       Map<String, Boolean> all = new TreeMap<>();
       for (var task : stored.entrySet()) {
         all.put(task.getKey(), task.getValue().get(1, TimeUnit.MINUTES));
