@@ -112,11 +112,11 @@ class JobSimulationTest {
             "new plain NOT_STARTED RETRYING",
             "new transactional crash RETRYING",
             "new transactional FAILED RETRYING",
-            "new transactional CUT_SHORT FAILED")
+            "new transactional STOPPED_AT_SIGNAL FAILED")
         .doesNotContain(
             "new plain crash RETRYING",
             "old plain crash UNKNOWN",
-            "old transactional CUT_SHORT FAILED");
+            "old transactional STOPPED_AT_SIGNAL FAILED");
   }
 
   private static Map<String, Coverage> simulate(long first, long last) throws SQLException {
