@@ -15,11 +15,7 @@ import org.jetbrains.annotations.ApiStatus;
 public final class JobRun {
   private final AttemptState state;
 
-  /**
-   * For the scheduler.
-   *
-   * @hidden
-   */
+  /** For the scheduler. */
   @ApiStatus.Internal
   public JobRun(AttemptState state) {
     this.state = state;

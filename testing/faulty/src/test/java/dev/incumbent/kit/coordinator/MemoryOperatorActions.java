@@ -23,13 +23,14 @@ final class MemoryOperatorActions {
 
   void act(ElectionState state, OperatorAct act, String by) {
     String what =
-        act.<String>match(
-            pause -> pause(state, true),
-            _ -> pause(state, false),
-            retire -> retire(state, retire.fence()),
-            forget -> forget(state, forget.token()),
-            dead -> confirmDead(state, dead.token()),
-            raise -> raise(state, raise));
+        switch (act) {
+          case OperatorAct.Pause _ -> pause(state, true);
+          case OperatorAct.Resume _ -> pause(state, false);
+          case OperatorAct.RetireFence(var fence) -> retire(state, fence);
+          case OperatorAct.ForgetPredecessor(var token) -> forget(state, token);
+          case OperatorAct.ConfirmDead(var token) -> confirmDead(state, token);
+          case OperatorAct.RaiseFloor raise -> raise(state, raise);
+        };
     if (defect != CoordinatorDefect.RECORDS_NO_OPERATOR_ACTIONS) {
       state.notes.add(0, new Conditions.Note(0, by, what));
     }

@@ -5,9 +5,7 @@ import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.fence.jdbc.FencedDataSource;
-import dev.incumbent.fence.jdbc.internal.LoggerNames;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
-import java.lang.System.Logger;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -35,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  * for each connection, because the server may have vanished.
  */
 public final class LeaderConnections {
-  private static final Logger LOG = System.getLogger(LoggerNames.LEADER_CONNECTIONS);
-
   private static final long CANCEL_MILLIS = 1_000;
 
   /** An entry lasts as long as a thread can still use its leadership. */

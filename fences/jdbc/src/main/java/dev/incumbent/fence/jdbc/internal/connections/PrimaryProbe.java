@@ -29,8 +29,6 @@ import javax.sql.DataSource;
  * refused.
  */
 final class PrimaryProbe {
-  private static final int SECONDS = ServerIdentities.PROBE_SECONDS;
-
   private static final Logger LOG = System.getLogger(LoggerNames.FAILOVER);
   private static final long JUST_NANOS = TimeUnit.SECONDS.toNanos(20);
   private static final int MAX_DISCARDS = 32;

@@ -56,8 +56,11 @@ final class ChangedRows {
       return rows.isBeforeFirst();
     }
     // SQLite's driver hands a result out only once, so there it is assumed to have a row.
-    return statement.getConnection().getMetaData().getDatabaseProductName().equals("SQLite")
-        || (statement.getResultSet() instanceof ResultSet rows && rows.isBeforeFirst());
+    if (statement.getConnection().getMetaData().getDatabaseProductName().equals("SQLite")) {
+      return true;
+    }
+    ResultSet rows = statement.getResultSet();
+    return rows != null && rows.isBeforeFirst();
   }
 
   private static boolean inserts(List<String> commands) {
