@@ -58,6 +58,7 @@ final class DeterminismRules {
           "dev.incumbent.fencing.internal.SecondConnections",
           // Fences report to a bound listener's container through it: nothing in core does.
           "dev.incumbent.fencing.internal.RejectedWrites",
+          "dev.incumbent.fencing.internal.LocalSettings",
           // Fences and the starter report other libraries through it: nothing in core does.
           "dev.incumbent.fencing.internal.MissingHooks",
           // It passes the user's tasks to the user's executor: nothing in core has one.

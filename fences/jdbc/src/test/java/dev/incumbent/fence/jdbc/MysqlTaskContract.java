@@ -13,7 +13,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** What only MySQL and MariaDB let a task do. */
-abstract class MysqlTaskContract extends TaskContract.WithSessions {
+abstract class MysqlTaskContract extends SessionTaskContract {
   @Test
   final void s3_checksATransactionThatTurnsAutocommitOffAsText() throws Exception {
     try (Connection connection = scene.dataSource().getConnection()) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 @Tag("postgresql")
-final class PostgresTaskTest extends TaskContract.WithSessions {
+final class PostgresTaskTest extends SessionTaskContract {
   @Override
   Database database() {
     return PostgresDatabase.require();

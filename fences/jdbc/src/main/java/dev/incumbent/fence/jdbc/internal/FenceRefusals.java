@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc.internal;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.fence.jdbc.FenceRecord;
 import dev.incumbent.fence.jdbc.FencedWriter;
@@ -140,6 +141,17 @@ public final class FenceRefusals {
         second,
         "it already belongs to the leadership of %s with token %s"
             .formatted(first.space(), first.token()));
+  }
+
+  /** Returns a new exception for a later call of a transaction that was refused for this reason. */
+  public static Exception repeat(Exception refusal) {
+    if (refusal instanceof SQLException e) {
+      String message = "the transaction was rolled back: " + e.getMessage();
+      return new SQLException(message, e.getSQLState(), e.getErrorCode(), e);
+    }
+    RuntimeException again = ((IncumbentException) refusal).failure().toException();
+    again.initCause(refusal);
+    return again;
   }
 
   public static Failure snapshotBeforeClaim(FencedWriter writer) {

@@ -93,6 +93,11 @@ public class RequestSessionTest {
           guard.accept(() -> save(order.add()));
           save(order.add());
         });
+    putOtherRequests(requests);
+    return requests;
+  }
+
+  private void putOtherRequests(Map<String, Consumer<Guard>> requests) {
     requests.put(
         "the request saves its earlier change afterwards",
         guard -> {
@@ -134,7 +139,6 @@ public class RequestSessionTest {
           order().items().size();
           guard.accept(() -> change(Purchase::delete));
         });
-    return requests;
   }
 
   @Test

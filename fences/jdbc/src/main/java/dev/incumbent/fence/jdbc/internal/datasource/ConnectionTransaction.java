@@ -16,7 +16,6 @@ import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
-import dev.incumbent.fencing.internal.FencedCommits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
@@ -63,20 +62,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ReferenceEquality")
 final class ConnectionTransaction implements ThreadTransactions.Tracked {
-  /** What starts and ends the transaction. */
-  enum Demarcation {
-    /** Calls of the JDBC API. */
-    JDBC,
-    /** A {@code BEGIN} statement in autocommit mode, which the driver does not know about. */
-    BEGIN_COMMAND,
-    /** This class, around a single data statement in autocommit mode. */
-    ONE_STATEMENT
-  }
-
   private final WatchedConnection watched;
   private final Connection target;
   private final ElectionRows rows;
-  private final JtaWrites jtaWrites;
   private final AuditedStatements audit;
   private final DriverSession session;
   private final JtaEnlistment enlistment;
@@ -85,6 +73,7 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
   final TransactionLock lock;
 
   final TransactionTasks tasks;
+  final CommitReport report;
 
   /** The transaction's leadership, from its first fenced call until {@link #reset}. */
   private @Nullable NestedWriters writer;
@@ -97,12 +86,6 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
 
   /** Work or a savepoint precedes the lock. Stays set when the transaction is adopted. */
   private boolean hasUnfencedWork;
-
-  /** A leader or a task has changed rows, so the commit is reported to {@link FencedCommits}. */
-  private boolean hasChangedRows;
-
-  /** That change was in a JTA transaction, whose end this class may not see. */
-  private boolean isManaged;
 
   /** The transaction is that of {@link #executeAlone}. */
   private boolean isAlone;
@@ -126,7 +109,7 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
     this.watched = watched;
     this.target = watched.connection();
     this.rows = state.rows();
-    this.jtaWrites = state.jtaWrites();
+    this.report = new CommitReport(state.jtaWrites(), this::checkedLeaderships);
     this.audit = audit;
     this.session = new DriverSession(target, rows);
     this.lock = new TransactionLock(watched, rows, audit);
@@ -341,7 +324,9 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
 
   /** Records a successful release of the savepoint, or a successful rollback to it. */
   void noteSavepointEnd(Object savepoint, boolean isReleased) {
-    hasChangedRows &= isReleased;
+    if (!isReleased) {
+      report.rolledBack();
+    }
     // An unknown Savepoint shows that the transaction was started without this proxy.
     boolean mayBeOlder = hasUnfencedWork || savepoint instanceof Savepoint;
     hasUnfencedWork |= lock.noteSavepointEnd(savepoint, isReleased, mayBeOlder);
@@ -350,19 +335,9 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
   /** Records the result of a statement, which is committed already in autocommit mode. */
   void noteResult(List<String> commands, Statement statement, @Nullable Object result)
       throws SQLException {
-    if (writer == null && tasks.isEmpty() && tasks.managed.isEmpty()) {
-      return;
-    }
-    if (commands.stream().anyMatch(SqlCommands::onlyRollsBack)) {
-      hasChangedRows = false;
-    } else if ((!hasChangedRows || isManaged)
-        && ChangedRows.areShownBy(commands, statement, result)) {
-      if (isInAutocommit()) {
-        FencedCommits.noteWrite(checkedLeaderships());
-      } else {
-        hasChangedRows = true;
-        isManaged = !isAlone && jtaWrites.note(checkedLeaderships());
-      }
+    boolean isFenced = writer != null || !tasks.isEmpty() || !tasks.managed.isEmpty();
+    if (isFenced && report.isNewChange(commands, statement, result)) {
+      report.noteChange(isInAutocommit(), !isAlone);
     }
   }
 
@@ -371,12 +346,6 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
             tasks.lineage.with(tasks.managed).leaderships().stream(),
             writer == null ? Stream.empty() : writer.leaderships())
         .toList();
-  }
-
-  /** Call this before a commit, and run the result once that has succeeded. */
-  Runnable prepareReport() {
-    List<Leadership> checked = hasChangedRows ? checkedLeaderships() : List.of();
-    return checked.isEmpty() ? () -> {} : () -> FencedCommits.noteWrite(checked);
   }
 
   /** Records a fenced statement that has succeeded. */
@@ -587,11 +556,11 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
     }
     ensureLocked(worker);
     TaskCheck check = tasks.isEmpty() ? null : tasks.check(false);
-    Runnable report = prepareReport();
+    Runnable committed = report.prepare();
     try (check) {
       lock.commit(caller);
       audit.committed(true);
-      report.run();
+      committed.run();
       reset();
     } catch (SQLException | IncumbentException e) {
       throw checked(refuse(e));
@@ -705,14 +674,8 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
 
   /** Repeats the refusal of a transaction that the caller has not rolled back yet. */
   void requireNotRefused() throws SQLException {
-    if (refusal instanceof IncumbentException e) {
-      RuntimeException again = e.failure().toException();
-      again.initCause(e);
-      throw again;
-    }
-    if (refusal instanceof SQLException e) {
-      String message = "the transaction was rolled back: " + e.getMessage();
-      throw new SQLException(message, e.getSQLState(), e.getErrorCode(), e);
+    if (refusal != null) {
+      throw checked(FenceRefusals.repeat(refusal));
     }
   }
 
@@ -736,8 +699,7 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
     audit.isTaskChecked = false;
     refusal = null;
     hasUnreportedLoss = false;
-    hasChangedRows = false;
-    isManaged = false;
+    report.rolledBack();
     isReadOnly = false;
     demarcation = Demarcation.JDBC;
     hasUnfencedWork = false;

@@ -4,7 +4,6 @@ import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.IncumbentException;
-import dev.incumbent.fence.jdbc.internal.datasource.ConnectionTransaction.Demarcation;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.H2FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
@@ -160,7 +159,7 @@ final class TransactionTasks {
   @Nullable Object executeCommitting(List<String> commands, DriverCall call) throws Throwable {
     Lineage before = lineage;
     TaskCheck check = check(commands.size() > 1 || SqlCommands.mayBeScript(commands.getFirst()));
-    Runnable report = transaction.prepareReport();
+    Runnable report = transaction.report.prepare();
     try (check) {
       Object result = call.run();
       if (commands.stream().anyMatch(SqlCommands::commits)) {
@@ -264,7 +263,7 @@ final class TransactionTasks {
     TaskCheck check = lineage.isEmpty() ? null : check(false);
     // SQLite's transaction outlasts a commit that finds the file busy.
     Lineage staying = lineage;
-    Runnable report = transaction.prepareReport();
+    Runnable report = transaction.report.prepare();
     try (check) {
       if (caller instanceof Statement && PostgresDriver.isBehind(target)) {
         PostgresDriver.addWarnings(caller, PostgresDriver.commit(target));

@@ -1,0 +1,69 @@
+package dev.incumbent.fence.jdbc.internal.datasource;
+
+import dev.incumbent.election.Leadership;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
+import dev.incumbent.fencing.internal.FencedCommits;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells {@link FencedCommits} of each commit of one connection in which a leader or a task has
+ * changed rows.
+ *
+ * <p>Threads: not thread-safe.
+ */
+final class CommitReport {
+  private final JtaWrites jtaWrites;
+  private final Supplier<List<Leadership>> checked;
+
+  /** The open transaction has such a change. */
+  private boolean hasChangedRows;
+
+  /** That change was in a JTA transaction, whose end the connection may not see. */
+  private boolean isManaged;
+
+  /**
+   * @param checked the leaderships that the open transaction is checked against
+   */
+  CommitReport(JtaWrites jtaWrites, Supplier<List<Leadership>> checked) {
+    this.jtaWrites = jtaWrites;
+    this.checked = checked;
+  }
+
+  /** Returns whether the statement has made a change that is not yet recorded. */
+  boolean isNewChange(List<String> commands, Statement statement, @Nullable Object result) {
+    if (commands.stream().anyMatch(SqlCommands::onlyRollsBack)) {
+      rolledBack();
+      return false;
+    }
+    return (!hasChangedRows || isManaged) && ChangedRows.areShownBy(commands, statement, result);
+  }
+
+  /**
+   * @param isCommitted whether the statement has committed by itself
+   * @param mayBeManaged false if the fence has started the transaction
+   */
+  void noteChange(boolean isCommitted, boolean mayBeManaged) throws SQLException {
+    if (isCommitted) {
+      FencedCommits.noteWrite(checked.get());
+    } else {
+      hasChangedRows = true;
+      isManaged = mayBeManaged && jtaWrites.note(checked.get());
+    }
+  }
+
+  /** Call this before a commit, and run the result once that has succeeded. */
+  Runnable prepare() {
+    List<Leadership> writers = hasChangedRows ? checked.get() : List.of();
+    return writers.isEmpty() ? () -> {} : () -> FencedCommits.noteWrite(writers);
+  }
+
+  /** Forgets the changes, also after a rollback to a savepoint. */
+  void rolledBack() {
+    hasChangedRows = false;
+    isManaged = false;
+  }
+}
