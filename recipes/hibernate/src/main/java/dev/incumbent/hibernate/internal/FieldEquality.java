@@ -3,26 +3,40 @@ package dev.incumbent.hibernate.internal;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares two values whose class has no {@code equals} by their fields, except transient ones. */
+/** Compares two values whose class has no {@code equals} by their fields. */
 @SuppressWarnings("ReferenceEquality")
 final class FieldEquality {
   /** The pairs whose comparison is in progress, which end a cycle. */
   private final IdentityHashMap<Object, Object> open = new IdentityHashMap<>();
 
-  private FieldEquality() {}
+  /** The modifiers of the fields that are left out. */
+  private final int ignored;
 
-  static boolean holds(Object a, Object b) {
-    return new FieldEquality().areEqual(a, b);
+  private FieldEquality(int ignored) {
+    this.ignored = ignored;
+  }
+
+  /**
+   * A secret is often transient, so such fields count, unless they differ in every copy.
+   *
+   * @param twin another copy of the value {@code a}
+   */
+  static boolean holds(Object a, Object twin, Object b) {
+    var strict = new FieldEquality(Modifier.STATIC);
+    return strict.areEqual(a, b)
+        || (!strict.areEqual(a, twin)
+            && new FieldEquality(Modifier.STATIC | Modifier.TRANSIENT).areEqual(a, b));
   }
 
   private boolean areEqual(@Nullable Object a, @Nullable Object b) {
@@ -39,12 +53,11 @@ final class FieldEquality {
 
   private boolean haveEqualParts(Object a, Object b) {
     return switch (a) {
-      case Object[] x when b instanceof Object[] y -> areEqual(Arrays.asList(x), Arrays.asList(y));
-      case List<?> x when b instanceof List<?> y ->
-          x.size() == y.size()
-              && IntStream.range(0, x.size()).allMatch(i -> areEqual(x.get(i), y.get(i)));
-      case Collection<?> x when b instanceof Collection<?> y -> pairOff(x, y);
-      case Map<?, ?> x when b instanceof Map<?, ?> y -> pairOff(x.entrySet(), y.entrySet());
+      case Object[] x when b instanceof Object[] y ->
+          x.length == y.length && IntStream.range(0, x.length).allMatch(i -> areEqual(x[i], y[i]));
+      case Set<?> x when !(x instanceof SequencedSet<?>) && b instanceof Set<?> y -> pairOff(x, y);
+      case Collection<?> x when b instanceof Collection<?> y -> areEqual(x.toArray(), y.toArray());
+      case Map<?, ?> x when b instanceof Map<?, ?> y -> areEqual(x.entrySet(), y.entrySet());
       case Map.Entry<?, ?> x when b instanceof Map.Entry<?, ?> y ->
           areEqual(x.getKey(), y.getKey()) && areEqual(x.getValue(), y.getValue());
       case Optional<?> x when b instanceof Optional<?> y ->
@@ -73,7 +86,7 @@ final class FieldEquality {
     try {
       for (Class<?> type = a.getClass(); type != null; type = type.getSuperclass()) {
         for (Field field : type.getDeclaredFields()) {
-          if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0) {
+          if ((field.getModifiers() & ignored) == 0) {
             var _ = field.trySetAccessible();
             if (!areEqual(field.get(a), field.get(b))) {
               return false;

@@ -25,6 +25,7 @@ import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.ComponentType;
 import org.hibernate.type.Type;
+import org.hibernate.type.descriptor.converter.spi.BasicValueConverter;
 import org.hibernate.type.descriptor.java.spi.FormatMapperBasedJavaType;
 import org.jspecify.annotations.Nullable;
 
@@ -166,10 +167,15 @@ record Fingerprints(SessionFactoryImplementor factory) {
     return false;
   }
 
-  /** PostgreSQL's driver reads a {@code real} as text at first, and in binary later. */
+  /**
+   * PostgreSQL's driver reads a {@code real} as text at first, and in binary later. A number with
+   * few decimal places may be an exact amount instead, like 123456792 beside 123456790.
+   */
   private static boolean areOneReal(double binary, double text) {
     float real = (float) binary;
-    return real == binary && Double.parseDouble(Float.toString(real)) == text;
+    return real == binary
+        && Double.parseDouble(Float.toString(real)) == text
+        && binary % 0.0625 != 0;
   }
 
   private record Column(Type type, Object value) {
@@ -183,10 +189,15 @@ record Fingerprints(SessionFactoryImplementor factory) {
 
     private boolean isEncodedLike(BasicType<?> basic, Object other) {
       Object encoded = encode(basic, value);
-      // A converter that encrypts gives another result each time.
-      return Objects.deepEquals(encoded, encode(basic, other))
-          || (!Objects.deepEquals(encoded, encode(basic, value))
-              && FieldEquality.holds(value, other));
+      Object ofOther = encode(basic, other);
+      if (Objects.deepEquals(encoded, ofOther)) {
+        return true;
+      }
+      // A converter that encrypts gives another result each time. New copies have cached nothing.
+      Object again = encode(basic, value);
+      return !Objects.deepEquals(encoded, again)
+          && FieldEquality.holds(
+              decode(basic, encoded), decode(basic, again), decode(basic, ofOther));
     }
 
     @Override
@@ -200,6 +211,15 @@ record Fingerprints(SessionFactoryImplementor factory) {
       return type.getJavaTypeDescriptor() instanceof FormatMapperBasedJavaType<T> json
           ? json.toString((T) value)
           : type.convertToRelationalValue(value);
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"})
+    private static Object decode(BasicType<?> type, Object encoded) {
+      return type.getJavaTypeDescriptor() instanceof FormatMapperBasedJavaType<?> json
+          ? json.fromString((String) encoded)
+          : type.getValueConverter() instanceof BasicValueConverter converter
+              ? converter.toDomainValue(encoded)
+              : encoded;
     }
   }
 }

@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.JDBCException;
 import org.hibernate.SessionEventListener;
+import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +71,21 @@ final class OwnWrites implements Synchronization {
     session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(this);
   }
 
+  /**
+   * The attributes that an update sets. A trigger can alter the unchanged ones too. Where the
+   * update may leave those out, their difference could be another writer's.
+   */
+  static List<Integer> updatedAttributes(EntityState state) {
+    List<Integer> changed = state.newValues();
+    boolean isPartial =
+        changed.isEmpty()
+            || state.persister.getPropertySpaces().length > 1
+            || Stream.<Class<?>>iterate(
+                    state.entity.getClass(), Objects::nonNull, Class::getSuperclass)
+                .anyMatch(it -> it.isAnnotationPresent(DynamicUpdate.class));
+    return isPartial ? changed : IntStream.range(0, state.types.length).boxed().toList();
+  }
+
   void add(Object entity, Collection<Integer> written, boolean isInsert) {
     Set<Integer> all = Objects.requireNonNullElseGet(attributes.get(entity), HashSet::new);
     all.addAll(written);
@@ -82,22 +99,27 @@ final class OwnWrites implements Synchronization {
     List<WrittenRow> rows = new ArrayList<>();
     attributes.forEach((entity, written) -> {
       EntityState state = EntityState.find(session, entity);
-      if (state != null && !state.isReadOnly()) {
+      if (state != null && (!state.isReadOnly() || !state.persister.isMutable())) {
         rows.add(WrittenRow.of(state, state.known, written));
       }
     });
     rows.removeIf(it -> it.values.isEmpty());
-    if (!hasInserted || rows.isEmpty()) {
-      read(rows, session);
-    } else if (!session.getTransactionCoordinator().getTransactionCoordinatorBuilder().isJta()) {
+    boolean isJta = session.getTransactionCoordinator().getTransactionCoordinatorBuilder().isJta();
+    if (!isJta && !rows.isEmpty()) {
       readIfPermitted(rows);
+    } else if (!hasInserted) {
+      // JTA has no savepoints.
+      read(rows, session);
     }
   }
 
   @Override
   public void afterCompletion(int status) {}
 
-  /** A user may insert rows that it cannot read, and an error aborts a PostgreSQL transaction. */
+  /**
+   * A user may insert rows that it cannot read, or change its role or schema after a write. An
+   * error aborts a PostgreSQL transaction.
+   */
   private void readIfPermitted(Collection<WrittenRow> rows) {
     session.doWork(connection -> {
       Savepoint before = connection.setSavepoint();
@@ -116,7 +138,7 @@ final class OwnWrites implements Synchronization {
    */
   @SuppressWarnings("serial")
   static void readAfterMerge(EntityState state, SessionImplementor other) {
-    var row = WrittenRow.of(state, state.current, state.newValues());
+    var row = WrittenRow.of(state, state.current, updatedAttributes(state));
     other.addEventListeners(
         new SessionEventListener() {
           private boolean isDone = row.values.isEmpty();
@@ -189,17 +211,12 @@ final class OwnWrites implements Synchronization {
     }
   }
 
-  /** Spares most updates the query. Another writer can change a collection despite the row lock. */
+  /** Another writer can change a collection despite the row lock. */
   private static boolean mayBeAltered(EntityState state, int i, @Nullable Object value) {
-    return switch (value) {
-      case Boolean _, Integer _, Long _, Enum<?> _ ->
-          !state.persister.getPropertyInsertability()[i];
-      case Blob _, Clob _ -> false;
-      case null, default ->
-          value != UNLOADED
-              && !state.types[i].isCollectionType()
-              && EntityState.collections(state.types[i], value).isEmpty();
-    };
+    return value != UNLOADED
+        && !(value instanceof Blob || value instanceof Clob)
+        && !state.types[i].isCollectionType()
+        && EntityState.collections(state.types[i], value).isEmpty();
   }
 
   /** Like {@link Fingerprints#matches}, but also true for what the entity's own write has given. */

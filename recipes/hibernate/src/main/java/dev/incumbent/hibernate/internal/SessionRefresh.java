@@ -10,6 +10,7 @@ import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -103,6 +104,9 @@ final class SessionRefresh {
   /** The fingerprint of each compared collection's stored elements. */
   private final IdentityHashMap<PersistentCollection<?>, Object> elements = new IdentityHashMap<>();
 
+  /** The immutable entities that the current run has detached. */
+  private final Set<Object> replaced = Collections.newSetFromMap(new IdentityHashMap<>());
+
   /** Null until an immutable entity differs. */
   private @Nullable Set<Object> cascadeTargets;
 
@@ -138,6 +142,8 @@ final class SessionRefresh {
     if (readable.isEmpty()) {
       return;
     }
+    elements.clear();
+    replaced.clear();
     Map<EntityState, Object @Nullable []> values;
     try {
       values = StoredRows.read(lender, rows -> read(rows, readable));
@@ -146,18 +152,66 @@ final class SessionRefresh {
     }
     values.entrySet().removeIf(it -> !isSameRow(it.getKey(), it.getValue(), settings, lender));
     values.forEach((state, stored) -> {
-      if (stored == null) {
-        forget(state);
-      } else if (state.persister.isMutable()) {
-        merge(state, stored);
-      } else if (differs(state, stored) && !isCascadeTarget(state)) {
-        // The id of a view's row can pass to another row. The body's query loads a new object.
-        detach(state, CONFLICT);
-      } else {
+      if (stored != null && !state.persister.isMutable()) {
+        if (occasion.compareTo(Occasion.AFTER_BODY) <= 0 && differs(state, stored)) {
+          replace(state);
+        }
         Arrays.fill(stored, UNLOADED);
+      }
+    });
+    if (!replaced.isEmpty()) {
+      redirectReferences();
+    }
+    values.forEach((old, stored) -> {
+      EntityState state = replaced.isEmpty() ? old : EntityState.find(session, old.entity);
+      if (state != null && stored == null) {
+        forget(state);
+      } else if (state != null && stored != null) {
         merge(state, stored);
       }
     });
+  }
+
+  /** The id of a view's row can pass to another row. The body's query loads a new object. */
+  private void replace(EntityState immutable) {
+    if (!isCascadeTarget(immutable)) {
+      detach(immutable, CONFLICT);
+      replaced.add(immutable.entity);
+    }
+  }
+
+  /** The body would otherwise read a replaced entity's old values through its referrers. */
+  private void redirectReferences() {
+    for (int count = 0; count < replaced.size(); ) {
+      count = replaced.size();
+      EntityState.all(session).stream()
+          .filter(it -> !it.persister.isMutable() && !it.findReferences(replaced).isEmpty())
+          .forEach(this::replace);
+    }
+    for (EntityState state : EntityState.all(session)) {
+      List<Integer> references =
+          state.persister.isMutable() ? state.findReferences(replaced) : List.of();
+      references.forEach(i -> redirect(state, i));
+      if (!references.isEmpty() && !state.isUnsaved()) {
+        afterLoad(state);
+      }
+    }
+  }
+
+  private void redirect(EntityState state, int i) {
+    var collections = EntityState.collections(state.types[i], state.current[i]);
+    for (var own : collections) {
+      // A collection that this run has not compared may need other settings.
+      var _ = elements.containsKey(own) && mergeCollection(state, i, own, null);
+    }
+    if (collections.isEmpty()) {
+      Object known = state.known[i];
+      take(state, i, state.current[i]);
+      if (!state.isReadOnly()) {
+        // An unsaved change stays one.
+        state.known[i] = known;
+      }
+    }
   }
 
   private boolean isCascadeTarget(EntityState state) {
@@ -351,7 +405,6 @@ final class SessionRefresh {
         : fingerprints.areEqual(type, state.known[i], stored)) {
       return false;
     }
-    boolean isLocator = stored instanceof Blob || stored instanceof Clob;
     if (occasion == Occasion.BEFORE_UPDATE
         || (state.hasNewValue(i) && !isSaved(state, i, stored))) {
       return !isUnchanged(state, i, stored) && failUnlessAfterBody(state, i);
@@ -360,6 +413,13 @@ final class SessionRefresh {
         && isOwnWrite(state, i, stored)) {
       return false;
     }
+    take(state, i, stored);
+    return true;
+  }
+
+  private void take(EntityState state, int i, @Nullable Object stored) {
+    Type type = state.types[i];
+    boolean isLocator = stored instanceof Blob || stored instanceof Clob;
     requireLoadable(state, i);
     needsConnection |= isLocator;
     Object old = state.current[i];
@@ -370,7 +430,6 @@ final class SessionRefresh {
       guardReplaced(state, i, () -> !Objects.equals(before, fingerprints.of(type, old)));
     }
     state.load(i, isLocator ? stored : adopt(type, stored, target, state.entity));
-    return true;
   }
 
   /** Turns the reader's value into one of this session. */

@@ -3,6 +3,7 @@ package dev.incumbent.hibernate.internal;
 import dev.incumbent.hibernate.internal.BodySessions.ViewTransactions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.hibernate.JDBCException;
 import org.hibernate.Session;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -38,7 +39,9 @@ record ViewRefresh(SessionImplementor view, ViewTransactions transactions, Sessi
   }
 
   private List<EntityState> current(List<EntityState> states) {
-    return states.stream().filter(it -> EntityState.find(view, it.entity) != null).toList();
+    return states.stream()
+        .flatMap(it -> Stream.ofNullable(EntityState.find(view, it.entity)))
+        .toList();
   }
 
   private void read(List<EntityState> states) {
@@ -61,7 +64,7 @@ record ViewRefresh(SessionImplementor view, ViewTransactions transactions, Sessi
         transactions.run(view, session, inside);
       }
     });
-    refresh.run(outside, view);
+    refresh.run(current(outside), view);
   }
 
   /** A transaction may have loaded its collections later. */

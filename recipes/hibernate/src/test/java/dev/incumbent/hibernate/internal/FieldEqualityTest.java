@@ -2,6 +2,8 @@ package dev.incumbent.hibernate.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +19,14 @@ class FieldEqualityTest {
 
     Part(Object value) {
       this.value = value;
+    }
+  }
+
+  static class Secret {
+    final transient String text;
+
+    Secret(String text) {
+      this.text = text;
     }
   }
 
@@ -39,9 +49,26 @@ class FieldEqualityTest {
             it -> Optional.of(new Part(it)));
     for (Function<Integer, Object> value : values) {
       Part part = new Part(value.apply(1000));
-      assertThat(FieldEquality.holds(part, new Part(value.apply(1000)))).isTrue();
-      assertThat(FieldEquality.holds(part, new Part(value.apply(2000)))).isFalse();
-      assertThat(FieldEquality.holds(part, new Part(null))).isFalse();
+      Part twin = new Part(value.apply(1000));
+      assertThat(FieldEquality.holds(part, twin, new Part(value.apply(1000)))).isTrue();
+      assertThat(FieldEquality.holds(part, twin, new Part(value.apply(2000)))).isFalse();
+      assertThat(FieldEquality.holds(part, twin, new Part(null))).isFalse();
+    }
+  }
+
+  @Test
+  void aTransientFieldCountsIfCopiesAgreeOnIt() {
+    assertThat(FieldEquality.holds(new Secret("a"), new Secret("a"), new Secret("a"))).isTrue();
+    assertThat(FieldEquality.holds(new Secret("a"), new Secret("a"), new Secret("b"))).isFalse();
+  }
+
+  @Test
+  void theOrderOfAQueueOrALinkedSetCounts() {
+    List<Function<List<Integer>, Object>> kinds = List.of(ArrayDeque::new, LinkedHashSet::new);
+    for (var kind : kinds) {
+      Object ordered = kind.apply(List.of(1, 2));
+      assertThat(FieldEquality.holds(ordered, ordered, kind.apply(List.of(1, 2)))).isTrue();
+      assertThat(FieldEquality.holds(ordered, ordered, kind.apply(List.of(2, 1)))).isFalse();
     }
   }
 }

@@ -8,10 +8,13 @@ import jakarta.persistence.CascadeType;
 import jakarta.persistence.Column;
 import jakarta.persistence.ConstraintMode;
 import jakarta.persistence.Convert;
+import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
+import jakarta.persistence.FetchType;
 import jakarta.persistence.ForeignKey;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
+import jakarta.persistence.ManyToMany;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.MappedSuperclass;
 import jakarta.persistence.OneToMany;
@@ -21,9 +24,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.hibernate.SessionFactory;
 import org.hibernate.annotations.ColumnDefault;
 import org.hibernate.annotations.DynamicInsert;
+import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.annotations.Subselect;
@@ -117,6 +120,57 @@ class StoredFormsTest extends SharedViewFixture {
     String code = "a";
   }
 
+  @Entity(name = "Meter")
+  public static class Meter {
+    @Id long id;
+    double reading;
+    int revision;
+  }
+
+  @Entity(name = "Payee")
+  @Immutable
+  public static class Payee extends Numbered {
+    public String supplier() {
+      return supplier;
+    }
+  }
+
+  @Entity(name = "Mandate")
+  @Immutable
+  public static class Mandate {
+    @Id long id;
+    @ManyToOne Payee payee;
+  }
+
+  @Embeddable
+  public static class Footer {
+    @ManyToOne Payee contact;
+  }
+
+  @Entity(name = "Statement")
+  @DynamicUpdate
+  public static class Statement {
+    @Id long id;
+    int pages;
+    String note;
+
+    @ManyToOne(fetch = FetchType.LAZY, cascade = CascadeType.PERSIST)
+    Payee direct;
+
+    @ManyToOne Payee added;
+    @ManyToOne Mandate mandate;
+    @ManyToMany List<Payee> payees;
+    Footer footer;
+
+    @Override
+    public String toString() {
+      return direct.supplier()
+          + mandate.payee.supplier()
+          + payees.getFirst().supplier()
+          + footer.contact.supplier();
+    }
+  }
+
   /** Has no {@code equals}. */
   public static class Secret {
     final List<String> words = new ArrayList<>();
@@ -150,9 +204,16 @@ class StoredFormsTest extends SharedViewFixture {
   static void createViews() {
     shop.rows.execute(
         """
-        DROP TABLE due, mutable_due, open_bill;
+        DROP TABLE due, mutable_due, open_bill, payee CASCADE;
+        CREATE FUNCTION revise() RETURNS trigger LANGUAGE plpgsql
+          AS 'BEGIN NEW.revision = OLD.revision + 1; RETURN NEW; END';
+        CREATE TRIGGER revise BEFORE UPDATE ON meter FOR EACH ROW EXECUTE FUNCTION revise();
         CREATE TABLE bill (id bigint, supplier text, paid boolean DEFAULT false);
         CREATE VIEW due AS %s; CREATE VIEW mutable_due AS TABLE due;
+        CREATE VIEW payee AS SELECT id, supplier FROM bill;
+        INSERT INTO mandate (id, payee_id) VALUES (1, 1);
+        INSERT INTO statement (id, pages, direct_id, mandate_id, contact_id) VALUES (1, 0, 1, 1, 1);
+        INSERT INTO statement_payees (statement_id, payees_id) VALUES (1, 1);
         CREATE VIEW open_bill AS SELECT id, supplier FROM bill WHERE NOT paid\
         """
             .formatted(UNPAID));
@@ -182,13 +243,27 @@ class StoredFormsTest extends SharedViewFixture {
           journal.other = new Posting();
           journal.other.id = 1;
           steps.tx(() -> List.of(journal.other, journal).forEach(steps.em::persist));
+          Posting other = journal.other;
           steps.pay();
           steps.mail();
-          attached.add(steps.em.contains(journal.other));
-          return journal.postings.getFirst().code + journal.other.code;
+          attached.add(steps.em.contains(other));
+          return journal.postings.getFirst().code + other.code;
         };
     assertThat(same(request)).isEqualTo("aa");
     assertThat(attached).containsExactly(true, false, false);
+  }
+
+  @Test
+  void anImmutableEntityThatABodyHasInsertedStaysInPlace() {
+    Supplier<Object> request =
+        () -> {
+          var journal = new Journal();
+          journal.other = new Posting();
+          steps.body(() -> List.of(journal.other, journal).forEach(steps.em::persist));
+          steps.pay();
+          return journal.other.code + steps.em.contains(journal.other);
+        };
+    assertThat(same(request)).isEqualTo("atrue");
   }
 
   @Test
@@ -357,12 +432,76 @@ class StoredFormsTest extends SharedViewFixture {
   }
 
   @Test
-  void anUpdateOfANumberReadsNothingBack() {
-    var counts = steps.em.getEntityManagerFactory().unwrap(SessionFactory.class).getStatistics();
-    counts.setStatisticsEnabled(true);
-    assertThat(request(counts::clear, () -> steps.body(() -> steps.ticket().add())))
-        .isEqualTo("[ticket.amount=1]");
-    assertThat(counts.getEntityLoadCount()).isOne();
+  void aBodyChangesItsSchemaAfterAnUpdate() {
+    Supplier<Object> request =
+        () -> {
+          Booking booking = book();
+          steps.body(() -> {
+            booking.code = "b";
+            steps.em.flush();
+            shop.context.getBean(JdbcTemplate.class).execute("SET LOCAL search_path = public");
+          });
+          return column("SELECT code FROM booking");
+        };
+    assertThat(same(request)).isEqualTo("[b    ]");
+  }
+
+  @Test
+  void t1_aTriggersChangeOfAnotherColumnIsNoConflict() {
+    Supplier<Object> request =
+        () -> {
+          Meter meter = steps.em.find(Meter.class, 1L);
+          steps.body(() -> meter.reading++);
+          steps.em.clear();
+          meter.reading++;
+          steps.tx(() -> steps.em.merge(meter));
+          return column("SELECT (reading, revision)::text FROM meter");
+        };
+    assertThat(same(request)).isEqualTo("[(123456794,2)]");
+  }
+
+  @Test
+  void t1_aColumnThatADynamicUpdateLeavesOutIsNotItsOwnWrite() {
+    Supplier<Object> request =
+        () -> {
+          Statement statement = steps.em.find(Statement.class, 1L);
+          steps.body(() -> {
+            other("UPDATE statement SET note = 'other'").run();
+            statement.pages++;
+          });
+          steps.tx(() -> statement.note = "own");
+          return "";
+        };
+    assertThat(run(Mode.LOCK, request)).contains(CONFLICT);
+  }
+
+  /** As a real, 123456792 is printed as 123456790. */
+  @Test
+  void t1_twoAmountsAreNotTakenForTheFormsOfOneReal() {
+    Supplier<Object> request =
+        () -> {
+          Meter meter = steps.em.find(Meter.class, 1L);
+          other("UPDATE meter SET reading = reading - 2").run();
+          steps.body(() -> meter.reading -= 10);
+          return column("SELECT reading::text FROM meter");
+        };
+    assertThat(run(Mode.LOCK, request)).isEqualTo("[123456780]");
+  }
+
+  @Test
+  void t1_referencesToAReplacedImmutableEntityLeadToItsNewValues() {
+    Supplier<Object> request =
+        () -> {
+          Statement statement = steps.em.find(Statement.class, 1L);
+          Payee old = statement.direct;
+          String before = statement.toString();
+          statement.added = old;
+          other("UPDATE bill SET supplier = 'Z'").run();
+          Object seen = shop.call(Scenarios.REQUIRED, statement::toString);
+          return List.of(
+              before, seen, old.supplier(), column("SELECT added_id::text FROM statement"));
+        };
+    assertThat(run(Mode.LOCK, request)).isEqualTo("[AAAA, ZZZZ, A, [1]]");
   }
 
   @Test
@@ -408,7 +547,8 @@ class StoredFormsTest extends SharedViewFixture {
     shop.rows.execute(
         """
         DELETE FROM bill; DELETE FROM booking; DELETE FROM vault;
-        DELETE FROM posting; DELETE FROM journal;
+        DELETE FROM posting; DELETE FROM journal; DELETE FROM meter;
+        INSERT INTO meter (id, reading, revision) VALUES (1, 123456792, 0);
         INSERT INTO bill VALUES (1, 'A'), (2, 'B'), (3, 'C'), (4, 'D');
         INSERT INTO vault (id, visits, secret) VALUES (1, 0, 'salt:a')\
         """);

@@ -76,7 +76,10 @@ final class SettingStatements {
     if (sql.contains("set_config") || sql.contains("SET_CONFIG")) {
       return true;
     }
-    for (String it : sql.indexOf(';') < 0 ? List.of(sql) : SqlCommands.split(sql)) {
+    // Splitting is slow, and a final semicolon is common.
+    int end = sql.indexOf(';');
+    boolean isSingle = end < 0 || sql.substring(end + 1).isBlank();
+    for (String it : isSingle ? List.of(sql) : SqlCommands.split(sql)) {
       if (SqlCommands.isSetOrReset(it)) {
         return true;
       }
