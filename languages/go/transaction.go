@@ -13,6 +13,8 @@ const (
 	// postgresBegin selects a row if an earlier message has started the transaction, in which BEGIN
 	// only warns.
 	postgresBegin = "BEGIN; SELECT WHERE transaction_timestamp() <> statement_timestamp()"
+	// postgresCheck accepts any grant, because the work may add the fence of another leadership.
+	postgresCheck = "SELECT CASE WHEN current_setting('incumbent.fenced', true) <> '' THEN 'incumbent.fenced' END"
 	alreadyOpen   = "incumbent: the connection has an open transaction, so Transaction cannot start; " +
 		"commit or roll back first, or pass the *sql.DB"
 )
@@ -28,8 +30,8 @@ type connectionPool interface {
 	Stats() sql.DBStats
 }
 
-// TransactionFunc runs statements in a fenced transaction. Use its ctx for each of them, and close
-// their rows.
+// TransactionFunc runs statements in a fenced transaction. Use its ctx for each of them. Close all
+// rows and prepared statements, because a *sql.Conn does not, unlike a *sql.Tx.
 type TransactionFunc func(ctx context.Context, conn *sql.Conn) error
 
 // Transaction runs work in a fenced transaction, and commits it. It cannot commit after a successor
@@ -55,7 +57,7 @@ func (l *Leadership) TransactionNamed(ctx context.Context, db Database, name str
 	}
 	conn, err := script.startOn(ctx, db)
 	if err != nil {
-		return err
+		return causeOf(ctx, err)
 	}
 	_, isBorrowed := db.(connectionPool)
 	if isBorrowed {
@@ -77,7 +79,7 @@ func (l *Leadership) TransactionNamed(ctx context.Context, db Database, name str
 	// As with a *sql.Tx, the commit cannot be cancelled, which would leave its outcome unknown.
 	ctx = detachedContext{ctx}
 	if script.begin == postgresBegin {
-		err = l.requireFenced(ctx, conn)
+		err = requireFenced(ctx, conn)
 	}
 	if err == nil {
 		err = sendEach(ctx, conn, script.commit)
@@ -88,10 +90,10 @@ func (l *Leadership) TransactionNamed(ctx context.Context, db Database, name str
 
 // requireFenced precedes PostgreSQL's COMMIT, which reports no failure after an ignored error. It
 // reads a value because lib/pq could take the rest of unread rows for the reply to a statement.
-func (l *Leadership) requireFenced(ctx context.Context, conn *sql.Conn) error {
-	var grant sql.NullString
-	err := conn.QueryRowContext(ctx, "SELECT current_setting('incumbent.fenced', true)").Scan(&grant)
-	if err == nil && grant.String != l.Grant {
+func requireFenced(ctx context.Context, conn *sql.Conn) error {
+	var reply sql.NullString
+	err := conn.QueryRowContext(ctx, postgresCheck).Scan(&reply)
+	if err == nil && reply.String != "incumbent.fenced" {
 		return errors.New("incumbent: the fenced transaction has ended early; do not commit or roll back inside it")
 	}
 	return err
@@ -103,12 +105,20 @@ func (l *Leadership) runFenced(ctx context.Context, conn *sql.Conn, name string,
 	defer cancel()
 	ctx = workContext{ctx, l}
 	if err := l.check(ctx, conn, name, false); err != nil {
-		return err
+		return causeOf(ctx, err)
 	}
 	if err := work(ctx, conn); err != nil {
 		return err
 	}
 	return ctx.Err()
+}
+
+// causeOf reports a cancellation as BeginTx does. lib/pq calls it a bad connection.
+func causeOf(ctx context.Context, err error) error {
+	if errors.Is(err, driver.ErrBadConn) && ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return err
 }
 
 func acceptsTransaction(tx Tx) bool {

@@ -60,6 +60,33 @@ FENCE_OPTION = "incumbent_fence"
 _FENCED: weakref.WeakSet[Any] = weakref.WeakSet()
 _WATCHED_SESSIONS: weakref.WeakSet[Any] = weakref.WeakSet()
 _SESSION_OF: weakref.WeakKeyDictionary[Any, weakref.ref[Any]] = weakref.WeakKeyDictionary()
+# By event, the listener of each connection that cannot have its own.
+_RELAYED: dict[str, weakref.WeakKeyDictionary[Any, Callable[..., None]]] = {}
+_RELAY_LOCK = threading.Lock()
+
+
+def listen_to(connection: Any, event: str, listener: Callable[..., None]) -> Callable[[], object]:
+    """Returns a function that removes the listener."""
+    sqlalchemy = sys.modules["sqlalchemy"]
+    try:
+        sqlalchemy.event.listen(connection, event, listener)
+    except sqlalchemy.exc.InvalidRequestError:
+        # SQLAlchemy 1.4 finds no events on a connection of `engine.execution_options()`.
+        with _RELAY_LOCK:
+            if event not in _RELAYED:
+                _RELAYED[event] = weakref.WeakKeyDictionary()
+                sqlalchemy.event.listen(sqlalchemy.engine.Engine, event, _relay_for(event))
+        _RELAYED[event][connection] = listener
+        return partial(_RELAYED[event].pop, connection)
+    return partial(sqlalchemy.event.remove, connection, event, listener)
+
+
+def _relay_for(event: str) -> Callable[..., None]:
+    def relay(connection: Any, *arguments: object) -> None:
+        if listener := _RELAYED[event].get(connection):
+            listener(connection, *arguments)
+
+    return relay
 
 
 def note_fenced(connection: Any) -> None:
@@ -108,7 +135,7 @@ def _get_watched_bind(session: Any, get_bind: Any, *args: object, **kwargs: obje
 
 def _watch_connection(session: Any, _: object, connection: Any) -> None:
     if connection not in _SESSION_OF:
-        sys.modules["sqlalchemy"].event.listen(connection, "before_execute", _reject_unfenced_write)
+        listen_to(connection, "before_execute", _reject_unfenced_write)
     _SESSION_OF[connection] = weakref.ref(session)
 
 
@@ -849,9 +876,12 @@ def _is_asynchronous(connection: Any) -> bool:
 @contextmanager
 def _in_sqlalchemy(target: Any, script: _Script) -> Iterator[None]:
     """Ends XA in SQLAlchemy's events, because it flushes, runs hooks and rolls back by itself."""
-    sqlalchemy = sys.modules["sqlalchemy"]
+    if getattr(target, "twophase", False):  # It commits without the event below.
+        raise TypeError(
+            "`transaction` cannot commit a two-phase session. Pass one without `twophase=True`."
+        )
     # A session that routes by statement must give us the bind that it gives to the fence.
-    route = {"clause": sqlalchemy.text("SELECT 1")}
+    route = {"clause": sys.modules["sqlalchemy"].text("SELECT 1")}
     bind = target.get_bind(**route) if hasattr(target, "get_bind") else target
     # A test's session may join the transaction that the test rolls back.
     is_joined = is_sqlalchemy(bind) and bind.in_transaction() and not script.is_fake
@@ -879,8 +909,7 @@ def _in_sqlalchemy(target: Any, script: _Script) -> Iterator[None]:
     with ExitStack() as listeners, target.begin():
         connection = target if bind is target else target.connection(bind_arguments=route)
         for event, listener in ("commit", commit), ("rollback", roll_back):
-            sqlalchemy.event.listen(connection, event, listener)
-            listeners.callback(sqlalchemy.event.remove, connection, event, listener)
+            listeners.callback(listen_to(connection, event, listener))
         if script.xid:
             _start_xa(target, script.xid)
             is_in_xa = True

@@ -8,8 +8,8 @@ const MYSQL_NO_SAVEPOINT = 1305;
 /** These would take a statement for their options, and resolve without executing it. */
 const NOT_A_QUERY = /^bound (transaction|beginTransaction|commit|rollback|getConnection|prepare)$/;
 
-/** The connections that have our error listener. @type {WeakSet<object>} */
-const guardedConnections = new WeakSet();
+/** @type {WeakSet<object>} */
+const ourListeners = new WeakSet();
 
 /**
  * Recognizes a library by the shape of its objects, so that we depend on none. The order matters:
@@ -90,15 +90,19 @@ export function prepareForTermination(tx, log) {
  * @param {Log} log
  */
 function listenForErrors(connection, log) {
-  if (typeof connection.on !== "function" || guardedConnections.has(connection)) return;
-  guardedConnections.add(connection);
+  if (typeof connection.on !== "function") return;
+  // MariaDB's connector hides the same connection behind a new object at each checkout.
+  const listeners = /** @type {object[]} */ (connection.listeners?.("error") ?? []);
+  if (listeners.some((it) => ourListeners.has(it))) return;
   let isReported = false;
-  connection.on("error", (/** @type {unknown} */ error) => {
+  const listener = (/** @type {unknown} */ error) => {
     if (!isReported && connection.listenerCount("error") === 1) {
       log.warn(`a database connection has ended: ${describe(error)}. Use a new connection.`);
     }
     isReported = true;
-  });
+  };
+  ourListeners.add(listener);
+  connection.on("error", listener);
 }
 
 /**

@@ -39,6 +39,15 @@ test("a connection gets one listener, however often it is fenced", async () => {
   assert.deepEqual([pg.listenerCount("error"), mysql2.listenerCount("error")], [1, 1]);
 });
 
+test("a connection gets one listener, also behind a new object at each checkout", async () => {
+  const hidden = new EventEmitter();
+  const [on, listeners] = [hidden.on.bind(hidden), hidden.listeners.bind(hidden)];
+  for (let checkout = 0; checkout < 3; checkout++) {
+    await leadership().fence({ async query() {}, destroy() {}, threadId: 1, on, listeners });
+  }
+  assert.equal(hidden.listenerCount("error"), 1);
+});
+
 test("a connection's end is logged once, unless the application listens", async () => {
   for (const isListening of [false, true]) {
     const warnings = [];

@@ -6,7 +6,9 @@ The fence is plain SQL, so a session sends it to its default bind, whichever one
 from __future__ import annotations
 
 import sys
+import threading
 import weakref
+from collections.abc import Callable
 from functools import partial
 from typing import Any
 
@@ -16,6 +18,33 @@ FENCE_OPTION = "incumbent_fence"
 _FENCED: weakref.WeakSet[Any] = weakref.WeakSet()
 _WATCHED_SESSIONS: weakref.WeakSet[Any] = weakref.WeakSet()
 _SESSION_OF: weakref.WeakKeyDictionary[Any, weakref.ref[Any]] = weakref.WeakKeyDictionary()
+# By event, the listener of each connection that cannot have its own.
+_RELAYED: dict[str, weakref.WeakKeyDictionary[Any, Callable[..., None]]] = {}
+_RELAY_LOCK = threading.Lock()
+
+
+def listen_to(connection: Any, event: str, listener: Callable[..., None]) -> Callable[[], object]:
+    """Returns a function that removes the listener."""
+    sqlalchemy = sys.modules["sqlalchemy"]
+    try:
+        sqlalchemy.event.listen(connection, event, listener)
+    except sqlalchemy.exc.InvalidRequestError:
+        # SQLAlchemy 1.4 finds no events on a connection of `engine.execution_options()`.
+        with _RELAY_LOCK:
+            if event not in _RELAYED:
+                _RELAYED[event] = weakref.WeakKeyDictionary()
+                sqlalchemy.event.listen(sqlalchemy.engine.Engine, event, _relay_for(event))
+        _RELAYED[event][connection] = listener
+        return partial(_RELAYED[event].pop, connection)
+    return partial(sqlalchemy.event.remove, connection, event, listener)
+
+
+def _relay_for(event: str) -> Callable[..., None]:
+    def relay(connection: Any, *arguments: object) -> None:
+        if listener := _RELAYED[event].get(connection):
+            listener(connection, *arguments)
+
+    return relay
 
 
 def note_fenced(connection: Any) -> None:
@@ -64,7 +93,7 @@ def _get_watched_bind(session: Any, get_bind: Any, *args: object, **kwargs: obje
 
 def _watch_connection(session: Any, _: object, connection: Any) -> None:
     if connection not in _SESSION_OF:
-        sys.modules["sqlalchemy"].event.listen(connection, "before_execute", _reject_unfenced_write)
+        listen_to(connection, "before_execute", _reject_unfenced_write)
     _SESSION_OF[connection] = weakref.ref(session)
 
 

@@ -25,6 +25,7 @@ from dataclasses import dataclass
 from types import TracebackType
 from typing import Any
 
+from ._binds import listen_to
 from ._log import log
 from ._sql import asend, is_sqlalchemy, send, type_name, unscoped
 
@@ -193,9 +194,12 @@ def _is_asynchronous(connection: Any) -> bool:
 @contextmanager
 def _in_sqlalchemy(target: Any, script: _Script) -> Iterator[None]:
     """Ends XA in SQLAlchemy's events, because it flushes, runs hooks and rolls back by itself."""
-    sqlalchemy = sys.modules["sqlalchemy"]
+    if getattr(target, "twophase", False):  # It commits without the event below.
+        raise TypeError(
+            "`transaction` cannot commit a two-phase session. Pass one without `twophase=True`."
+        )
     # A session that routes by statement must give us the bind that it gives to the fence.
-    route = {"clause": sqlalchemy.text("SELECT 1")}
+    route = {"clause": sys.modules["sqlalchemy"].text("SELECT 1")}
     bind = target.get_bind(**route) if hasattr(target, "get_bind") else target
     # A test's session may join the transaction that the test rolls back.
     is_joined = is_sqlalchemy(bind) and bind.in_transaction() and not script.is_fake
@@ -223,8 +227,7 @@ def _in_sqlalchemy(target: Any, script: _Script) -> Iterator[None]:
     with ExitStack() as listeners, target.begin():
         connection = target if bind is target else target.connection(bind_arguments=route)
         for event, listener in ("commit", commit), ("rollback", roll_back):
-            sqlalchemy.event.listen(connection, event, listener)
-            listeners.callback(sqlalchemy.event.remove, connection, event, listener)
+            listeners.callback(listen_to(connection, event, listener))
         if script.xid:
             _start_xa(target, script.xid)
             is_in_xa = True

@@ -147,6 +147,12 @@ func checkPostgres(l *incumbent.Leadership, db incumbent.Database) {
 		_, err := conn.ExecContext(ctx, "ROLLBACK")
 		return err
 	}), "ended early")
+	must(0, l.Transaction(background, db, func(ctx context.Context, conn *sql.Conn) error {
+		// As the fence of a second leadership does.
+		must(conn.ExecContext(ctx, "SET LOCAL incumbent.fenced = 'another grant'"))
+		return insert(conn, 1)
+	}))
+	expectCommitted(1)
 }
 
 func checkMySQL(l *incumbent.Leadership, db incumbent.Database) {

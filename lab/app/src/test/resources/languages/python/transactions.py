@@ -484,6 +484,27 @@ class OrmTest(TransactionCase):
                 outer.rollback()
             self.assertEqual(ledger(database), [])
 
+    def test_accepts_an_engine_with_execution_options(self) -> None:
+        for database in self.each_database(*DATABASES):
+            engine = ENGINES[database].execution_options(isolation_level="SERIALIZABLE")
+            for connect in engine.connect, partial(Session, engine):
+                sql("DELETE FROM ledger", database)
+                with alchemy(connect) as db:
+                    with self.assertRaises(KeyError), db.transaction(self.leadership):
+                        db.insert(1)
+                        raise KeyError
+                    self.assert_reusable(db)
+                    with db.own_transaction():
+                        db.insert(100)
+                    self.assertEqual(ledger(database), [99, 100])
+
+    def test_rejects_a_two_phase_session_before_the_block(self) -> None:
+        for database in self.each_database(*DATABASES):
+            with Session(ENGINES[database], twophase=True) as db:
+                with self.assertRaisesRegex(TypeError, "two-phase"):
+                    with self.leadership.transaction(db):
+                        self.fail("The block ran.")
+
     def test_django_nests_its_blocks_and_runs_its_hooks_after_the_commit(self) -> None:
         for database in self.each_database(*DATABASES):
             alias, seen = database if database in MYSQL_SERVERS else "default", []

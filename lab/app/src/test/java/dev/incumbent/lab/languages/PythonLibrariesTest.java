@@ -70,7 +70,7 @@ class PythonLibrariesTest {
   @ParameterizedTest
   @EnumSource(names = {"PYTHON", "NEWEST_PYTHON"})
   void a7_transactionCommitsOnlyWhatItHasFenced(ServerProgram python) throws Exception {
-    assertThat(unittest(python, "transactions")).contains("Ran 23 tests");
+    assertThat(unittest(python, "transactions")).contains("Ran 25 tests");
   }
 
   @ParameterizedTest
