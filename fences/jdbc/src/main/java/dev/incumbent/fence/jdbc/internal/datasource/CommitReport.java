@@ -5,7 +5,9 @@ import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fencing.internal.FencedCommits;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,9 @@ final class CommitReport {
   /** That change was in a JTA transaction, whose end the connection may not see. */
   private boolean isManaged;
 
+  /** The JDBC savepoints that precede every such change. A rollback to another leaves some. */
+  private final Set<Object> earlySavepoints = new HashSet<>();
+
   /**
    * @param checked the leaderships that the open transaction is checked against
    */
@@ -36,7 +41,9 @@ final class CommitReport {
   /** Returns whether the statement has made a change that is not yet recorded. */
   boolean isNewChange(List<String> commands, Statement statement, @Nullable Object result) {
     if (commands.stream().anyMatch(SqlCommands::onlyRollsBack)) {
-      rolledBack();
+      if (commands.stream().anyMatch(SqlCommands::endsTransaction)) {
+        rolledBack();
+      }
       return false;
     }
     return (!hasChangedRows || isManaged) && ChangedRows.areShownBy(commands, statement, result);
@@ -61,8 +68,23 @@ final class CommitReport {
     return writers.isEmpty() ? () -> {} : () -> FencedCommits.noteWrite(writers);
   }
 
-  /** Forgets the changes, also after a rollback to a savepoint. */
+  void noteSavepoint(Object savepoint) {
+    if (!hasChangedRows) {
+      earlySavepoints.add(savepoint);
+    }
+  }
+
+  void noteSavepointEnd(Object savepoint, boolean isReleased) {
+    if (isReleased) {
+      earlySavepoints.remove(savepoint);
+    } else if (earlySavepoints.contains(savepoint)) {
+      hasChangedRows = false;
+    }
+  }
+
+  /** Forgets the transaction. */
   void rolledBack() {
+    earlySavepoints.clear();
     hasChangedRows = false;
     isManaged = false;
   }

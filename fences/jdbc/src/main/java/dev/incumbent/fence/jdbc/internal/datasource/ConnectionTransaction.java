@@ -324,9 +324,7 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
 
   /** Records a successful release of the savepoint, or a successful rollback to it. */
   void noteSavepointEnd(Object savepoint, boolean isReleased) {
-    if (!isReleased) {
-      report.rolledBack();
-    }
+    report.noteSavepointEnd(savepoint, isReleased);
     // An unknown Savepoint shows that the transaction was started without this proxy.
     boolean mayBeOlder = hasUnfencedWork || savepoint instanceof Savepoint;
     hasUnfencedWork |= lock.noteSavepointEnd(savepoint, isReleased, mayBeOlder);

@@ -250,6 +250,7 @@ public final class FencedConnection {
     transaction.enter(writer);
     Object savepoint = Objects.requireNonNull(pass(target, method, args));
     transaction.lock.noteSavepoint(savepoint);
+    transaction.report.noteSavepoint(savepoint);
     transaction.tasks.afterSavepoint(isAutocommit);
     return savepoint;
   }
