@@ -1,6 +1,7 @@
 package dev.incumbent.fencing;
 
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.WatchedLeadership;
 import dev.incumbent.error.LeadershipLostException;
 import java.util.concurrent.Callable;
 
@@ -24,7 +25,8 @@ public final class FencedCall {
       try {
         return write.call();
       } catch (LeadershipLostException e) {
-        if (leadership.stopSignal().cause().isEmpty() && leadership.remaining().toMillis() > 0) {
+        if (WatchedLeadership.unwatched(leadership).stopSignal().cause().isEmpty()
+            && leadership.remaining().toMillis() > 0) {
           leadership.giveUp(String.valueOf(e.getMessage()));
         }
         throw e;

@@ -24,6 +24,7 @@ public final class WatchedLeadership extends ForwardingLeadership {
   private final StopSignal signal = new WatchedSignal();
   private volatile boolean wasRead;
   private volatile boolean hasStage;
+  private volatile boolean wasRejected;
 
   public WatchedLeadership(Leadership granted) {
     super(granted);
@@ -50,19 +51,28 @@ public final class WatchedLeadership extends ForwardingLeadership {
       return body.run(inner);
     } finally {
       if (inner instanceof WatchedLeadership view && view.hasSeenStop()) {
-        watched().forEach(it -> it.stopSignal().cause());
+        watched().forEach(view.hasReadStop() ? it -> it.signal.cause() : it -> it.noteRejection());
       }
     }
   }
 
-  private static Stream<Leadership> watched() {
+  private static Stream<WatchedLeadership> watched() {
     return LeadershipFrame.all()
         .map(LeadershipFrame::leadership)
-        .filter(WatchedLeadership.class::isInstance);
+        .filter(WatchedLeadership.class::isInstance)
+        .map(WatchedLeadership.class::cast);
   }
 
-  /** Whether the work has found the signal set, or has a stage that the signal has completed. */
+  /** Whether the work has learned that it must stop, from the signal or from a rejected call. */
   public boolean hasSeenStop() {
+    return wasRejected || hasReadStop();
+  }
+
+  /**
+   * Whether the work has found the signal set, or has a stage that the signal has completed. A
+   * rejection does not count, because it ends the work at a point that the work did not choose.
+   */
+  public boolean hasReadStop() {
     return wasRead || (hasStage && granted.stopSignal().isSet());
   }
 
@@ -76,8 +86,14 @@ public final class WatchedLeadership extends ForwardingLeadership {
     try {
       return granted.call(() -> CurrentLeadership.call(this, work));
     } catch (LeadershipLostException e) {
-      var _ = signal.isSet(); // The rejection of a call tells the work that it must stop.
+      noteRejection();
       throw e;
+    }
+  }
+
+  private void noteRejection() {
+    if (unwatched(this).stopSignal().isSet()) {
+      wasRejected = true;
     }
   }
 

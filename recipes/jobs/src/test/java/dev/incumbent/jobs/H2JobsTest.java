@@ -3,11 +3,17 @@ package dev.incumbent.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.incumbent.Incumbent;
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.internal.FencedLeadership;
+import dev.incumbent.election.internal.WatchedLeadership;
 import dev.incumbent.election.internal.lineage.Lineage;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.fencing.FencedCall;
 import dev.incumbent.spi.ForwardingLeadership;
 import dev.incumbent.testing.Await;
 import java.lang.ref.Reference;
@@ -141,6 +147,8 @@ class H2JobsTest extends JobControlContract {
     "task, INSERT INTO effect VALUES (1), FAILED",
     "rollback, INSERT INTO effect VALUES (1), RETRYING",
     "savepoint, INSERT INTO effect VALUES (1), RETRYING",
+    "later savepoint, INSERT INTO effect VALUES (1), FAILED",
+    "later savepoint in SQL, INSERT INTO effect VALUES (1), FAILED",
     "commit, DELETE FROM effect WHERE what = 'none', RETRYING",
     "autocommit, SELECT * FROM test_clock, RETRYING"
   })
@@ -165,6 +173,11 @@ class H2JobsTest extends JobControlContract {
               second.rollback(start);
             } else if (how.equals("rollback")) {
               second.rollback();
+            } else if (how.equals("later savepoint")) {
+              second.rollback(second.setSavepoint());
+            } else if (how.equals("later savepoint in SQL")) {
+              statement.execute("SAVEPOINT later");
+              statement.execute("ROLLBACK TO SAVEPOINT later");
             }
             second.setAutoCommit(true);
             return true;
@@ -328,6 +341,59 @@ class H2JobsTest extends JobControlContract {
     jobs.close();
 
     assertThat(jobs.history("daily", 1).getFirst().state()).isEqualTo(state);
+  }
+
+  @Test
+  void j1_closingTheClientDoesNotRepeatASeparateCommit() throws Exception {
+    Incumbent incumbent = Incumbent.connect(coordinator.uri());
+    Jobs jobs = replica("a", incumbent, database(), it -> it);
+    CountDownLatch started = new CountDownLatch(1);
+    jobs.scheduleTransactional(
+        DEFAULTS,
+        (_, _) -> {
+          write(jobs.dataSource(), "paid");
+          started.countDown();
+          new CountDownLatch(1).await();
+        });
+    jobs.runNow("daily");
+    Await.until(started);
+
+    incumbent.close();
+
+    assertThat(jobs.history("daily", 1).getFirst().state()).isEqualTo(RunState.FAILED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"throws", "swallows", "in a lock", "by the store"})
+  void j3_aRejectedCallIsNoStopAtTheSignal(String how) throws Exception {
+    Jobs jobs = replica("a");
+    jobs.schedule(
+        DEFAULTS,
+        run -> {
+          Leadership own = run.leadership();
+          if (run.attempt() > 1) {
+            return;
+          } else if (how.equals("by the store")) {
+            FencedCall.run(
+                own,
+                () -> {
+                  handOver(run);
+                  throw Failure.of(FailureCode.LEADERSHIP_LOST, "planted").toException();
+                });
+          }
+          handOver(run);
+          switch (how) {
+            case "swallows" -> assertThat(catchThrowable(() -> own.call(() -> 1))).isNotNull();
+            case "in a lock" ->
+                WatchedLeadership.runInner(
+                    WatchedLeadership.unwatched(own),
+                    lock -> catchThrowable(() -> lock.call(() -> 1)));
+            default -> own.call(() -> 1);
+          }
+        });
+    setClock(day(1));
+
+    assertThat(awaitRun(jobs, "daily", day(1), RunState.UNKNOWN).attempts()).isOne();
   }
 
   @Test

@@ -24,7 +24,7 @@ import java.lang.annotation.Target;
  * because its caller expects a result. So does every call from a job, or from inside a transaction
  * that began without this leadership. So does a call from the work of another election, unless the
  * method is scheduled, an observer or a {@link #broadcast}. The same holds during an HTTP request,
- * whose skipped event is reported as a problem.
+ * whose skipped synchronous event is reported as a problem.
  *
  * <p><b>A scheduled method</b> skips a tick while its last call is running, whatever its {@code
  * concurrentExecution}. One that takes a {@code ScheduledExecution} does so for each trigger. A

@@ -70,6 +70,10 @@ public final class AttemptState {
     return hasThrownStop || leadership.hasSeenStop();
   }
 
+  boolean hasReadStop() {
+    return hasThrownStop || leadership.hasReadStop();
+  }
+
   boolean hasThrownStop() {
     return hasThrownStop;
   }

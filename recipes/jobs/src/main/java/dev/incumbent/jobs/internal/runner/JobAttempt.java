@@ -70,13 +70,13 @@ final class JobAttempt {
               run.leadership(),
               () -> {
                 task.run(new JobRun(run));
-                hasStoppedAtSignal = run.hasSeenStop();
-                return hasStoppedAtSignal ? Ending.RETURNED_EARLY : Ending.RETURNED;
+                hasStoppedAtSignal = run.hasReadStop();
+                return run.hasSeenStop() ? Ending.RETURNED_EARLY : Ending.RETURNED;
               }));
     } catch (Throwable t) {
       error = t;
       // Once the attempt is given up, any other exception can be the interrupt's, in mid-step.
-      hasStoppedAtSignal = run.hasThrownStop() || (run.hasSeenStop() && !ending.isDone());
+      hasStoppedAtSignal = run.hasThrownStop() || (run.hasReadStop() && !ending.isDone());
       end(run.isStopping() ? Ending.STOPPED : Ending.THREW);
     }
   }
@@ -154,7 +154,7 @@ final class JobAttempt {
     return !isStartDecided.getAndSet(true);
   }
 
-  /** Whether the code has ended because it learned that it must stop. */
+  /** Whether the code has ended because it read its stop signal. */
   boolean hasStoppedAtSignal() {
     return hasStoppedAtSignal;
   }
