@@ -28,9 +28,15 @@ import org.springframework.amqp.rabbit.config.SimpleRabbitListenerContainerFacto
 import org.springframework.amqp.rabbit.connection.CachingConnectionFactory;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
+import org.springframework.integration.amqp.dsl.Amqp;
+import org.springframework.integration.config.EnableIntegration;
+import org.springframework.integration.dsl.IntegrationFlow;
+import org.springframework.integration.jms.dsl.Jms;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jms.annotation.EnableJms;
@@ -56,10 +62,12 @@ class ListenerContainerTest extends TaskFixture {
       """;
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void s3_checksTheCommitsOfAJmsListener(boolean hasTransactionManager) throws Exception {
-    start(Jms.class, "transactions=" + hasTransactionManager);
-    ActiveMQConnectionFactory connections = replica.bean(Jms.class).connections;
+  @ValueSource(strings = {"plain", "transactions", "adapter"})
+  void s3_checksTheCommitsOfAJmsListener(String kind) throws Exception {
+    start(
+        kind.equals("adapter") ? JmsAdapter.class : JmsMethod.class,
+        "transactions=" + kind.equals("transactions"));
+    ActiveMQConnectionFactory connections = replica.bean(JmsOrders.class).connections;
     // The broker and its messages exist only while it has a connection.
     try (var keeper = connections.createConnection()) {
       keeper.start();
@@ -69,9 +77,8 @@ class ListenerContainerTest extends TaskFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void s3_checksTheCommitsOfARabbitListener(boolean isDirect, @TempDir Path directory)
-      throws Exception {
+  @ValueSource(strings = {"simple", "direct", "adapter"})
+  void s3_checksTheCommitsOfARabbitListener(String kind, @TempDir Path directory) throws Exception {
     int port = Ports.free();
     Path config = Files.writeString(directory.resolve("broker.json"), AMQP_BROKER.formatted(port));
     SystemLauncher broker = new SystemLauncher();
@@ -86,7 +93,10 @@ class ListenerContainerTest extends TaskFixture {
             "context",
             Map.of("qpid.work_dir", directory.toString())));
     try {
-      start(Rabbit.class, "port=" + port, "direct=" + isDirect);
+      start(
+          kind.equals("adapter") ? RabbitAdapter.class : RabbitMethod.class,
+          "port=" + port,
+          "direct=" + kind.equals("direct"));
       var template = new RabbitTemplate(replica.bean(CachingConnectionFactory.class));
 
       assertChecked(() -> template.convertAndSend("orders", "order"));
@@ -173,12 +183,30 @@ class ListenerContainerTest extends TaskFixture {
     }
   }
 
-  @EnableJms
-  static class Jms extends Orders {
+  static class JmsOrders extends Orders {
     final ActiveMQConnectionFactory connections =
         new ActiveMQConnectionFactory(
             "vm://b" + UUID.randomUUID() + "?broker.persistent=false&broker.useJmx=false");
+  }
 
+  @EnableIntegration
+  static class JmsAdapter extends JmsOrders {
+    @Bean
+    IntegrationFlow flow() {
+      var adapter = Jms.messageDrivenChannelAdapter(connections).destination("orders");
+      return IntegrationFlow.from(adapter.id("adapter").autoStartup(false))
+          .handle(_ -> store())
+          .get();
+    }
+
+    @Bean
+    LeaderLifecycle ordersOnLeader(BeanFactory beans) {
+      return LeaderLifecycle.of("job", () -> beans.getBean("adapter", Lifecycle.class));
+    }
+  }
+
+  @EnableJms
+  static class JmsMethod extends JmsOrders {
     @JmsListener(id = "orders", destination = "orders")
     public void on(String order) {
       store();
@@ -205,19 +233,37 @@ class ListenerContainerTest extends TaskFixture {
     }
   }
 
-  @EnableRabbit
-  static class Rabbit extends Orders {
-    @RabbitListener(id = "orders", queues = "orders")
-    public void on(String order) {
-      store();
-    }
-
+  static class RabbitOrders extends Orders {
     @Bean
     CachingConnectionFactory connections(@Value("${port}") int port) {
       var connections = new CachingConnectionFactory("127.0.0.1", port);
       new RabbitTemplate(connections)
           .execute(it -> it.queueDeclare("orders", false, false, false, null));
       return connections;
+    }
+  }
+
+  @EnableIntegration
+  static class RabbitAdapter extends RabbitOrders {
+    @Bean
+    IntegrationFlow flow(CachingConnectionFactory connections) {
+      var adapter = Amqp.inboundAdapter(connections, "orders");
+      return IntegrationFlow.from(adapter.id("adapter").autoStartup(false))
+          .handle(_ -> store())
+          .get();
+    }
+
+    @Bean
+    LeaderLifecycle ordersOnLeader(BeanFactory beans) {
+      return LeaderLifecycle.of("job", () -> beans.getBean("adapter", Lifecycle.class));
+    }
+  }
+
+  @EnableRabbit
+  static class RabbitMethod extends RabbitOrders {
+    @RabbitListener(id = "orders", queues = "orders")
+    public void on(String order) {
+      store();
     }
 
     @Bean

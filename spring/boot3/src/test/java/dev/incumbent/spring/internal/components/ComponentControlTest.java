@@ -14,9 +14,15 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.amqp.rabbit.connection.ConnectionFactory;
+import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.Lifecycle;
+import org.springframework.integration.amqp.inbound.AmqpInboundChannelAdapter;
+import org.springframework.integration.amqp.inbound.AmqpInboundGateway;
+import org.springframework.integration.jms.dsl.Jms;
 import org.springframework.integration.kafka.inbound.KafkaMessageDrivenChannelAdapter;
+import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.listener.ContainerGroup;
 import org.springframework.kafka.listener.ContainerGroupSequencer;
@@ -45,6 +51,29 @@ class ComponentControlTest {
       assertThatThrownBy(() -> ComponentControl.of("orders", container))
           .hasMessageContaining("would write without the fence");
     }
+  }
+
+  @Test
+  void bindsTheContainerOfAGateway() {
+    for (Lifecycle gateway :
+        List.<Lifecycle>of(
+            Jms.inboundGateway(new DefaultMessageListenerContainer()).getObject(),
+            new AmqpInboundGateway(
+                new SimpleMessageListenerContainer(mock(ConnectionFactory.class))))) {
+      assertThat(ComponentControl.of("orders", gateway))
+          .isInstanceOf(ListenerContainerControl.class);
+    }
+  }
+
+  @Test
+  void rejectsAnEndpointWhoseContainerItCannotFence() throws Exception {
+    // By reflection, because Spring AMQP 4 has moved the containers' interface.
+    var constructor = AmqpInboundChannelAdapter.class.getConstructors()[0];
+    var adapter =
+        (Lifecycle) constructor.newInstance((Object) mock(constructor.getParameterTypes()[0]));
+
+    assertThatThrownBy(() -> ComponentControl.of("orders", adapter))
+        .hasMessageContaining("AmqpInboundChannelAdapter, whose listeners would write without");
   }
 
   @Test

@@ -2,13 +2,16 @@ package dev.incumbent.spring.internal.components;
 
 import dev.incumbent.election.Leadership;
 import dev.incumbent.spring.internal.Libraries;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Starts and stops a bound component. Subclasses also bind a framework's threads to the leadership,
@@ -27,6 +30,9 @@ public class ComponentControl {
   private static final String CONTAINERS =
       "(org\\.springframework|io\\.awspring)\\..*(ListenerContainer|ContainerGroupSequencer)";
 
+  /** A JMS gateway holds its container through this. */
+  private static final String JMS_ENDPOINT = ".JmsMessageDrivenEndpoint";
+
   private static final String NOT_FENCED =
       "%s has a %s, whose listeners would write without the fence. Bind the container of a Kafka consumer group, JMS or a RabbitMQ queue. To run this one unfenced, start and stop it from a Lifecycle of your own, and bind that.";
 
@@ -43,16 +49,34 @@ public class ComponentControl {
             ? KafkaContainerControl.find(name, component)
             : Optional.<ComponentControl>empty())
         .or(() -> HAS_INTEGRATION ? PollerControl.find(name, component) : Optional.empty())
-        .or(() -> ListenerContainerControl.find(component))
+        .or(() -> ListenerContainerControl.find(component, unwrap(component)))
         .orElseGet(() -> ofOther(name, component));
   }
 
   private static ComponentControl ofOther(String name, Lifecycle component) {
-    if (isContainer(component.getClass())) {
+    if (isContainer(unwrap(component).getClass())) {
       String type = ClassUtils.getUserClass(component).getName();
       throw new IllegalStateException(NOT_FENCED.formatted(name, type));
     }
     return new ComponentControl(component);
+  }
+
+  /** Spring Integration builds endpoints and channels around a container, without a getter. */
+  private static Lifecycle unwrap(Lifecycle component) {
+    Object target =
+        Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(component), component);
+    return Stream.<Class<?>>iterate(target.getClass(), Objects::nonNull, Class::getSuperclass)
+        .filter(it -> it.getName().startsWith("org.springframework.integration."))
+        .flatMap(it -> Stream.of(it.getDeclaredFields()))
+        .filter(it -> isContainer(it.getType()) || it.getType().getName().endsWith(JMS_ENDPOINT))
+        .flatMap(it -> {
+          ReflectionUtils.makeAccessible(it);
+          return ReflectionUtils.getField(it, target) instanceof Lifecycle inner
+              ? Stream.of(unwrap(inner))
+              : Stream.empty();
+        })
+        .findFirst()
+        .orElse(component);
   }
 
   private static boolean isContainer(@Nullable Class<?> type) {

@@ -40,6 +40,9 @@ final class ListenerContainerControl extends ComponentControl {
   private static final long STOP_WAIT_MILLIS = 1_000;
   private static final long STOP_CHECK_MILLIS = 10;
 
+  /** The component itself, or the container of an endpoint of Spring Integration. */
+  private final Lifecycle container;
+
   private final boolean isRabbit;
 
   /** Kept after a stop, so that a late delivery is rejected. */
@@ -48,20 +51,21 @@ final class ListenerContainerControl extends ComponentControl {
   private volatile Optional<Leadership> owner = Optional.empty();
   private @Nullable Object wrapped;
 
-  private ListenerContainerControl(Lifecycle component, boolean isRabbit) {
+  private ListenerContainerControl(Lifecycle component, Lifecycle container, boolean isRabbit) {
     super(component);
+    this.container = container;
     this.isRabbit = isRabbit;
     if (isRabbit) {
       Rabbit.checkBeforeAdvice(this);
     }
   }
 
-  static Optional<ComponentControl> find(Lifecycle component) {
-    return Stream.<Class<?>>iterate(component.getClass(), Objects::nonNull, Class::getSuperclass)
+  static Optional<ComponentControl> find(Lifecycle component, Lifecycle container) {
+    return Stream.<Class<?>>iterate(container.getClass(), Objects::nonNull, Class::getSuperclass)
         .map(Class::getName)
         .filter(it -> it.equals(JMS) || it.equals(RABBIT))
         .findAny()
-        .map(it -> new ListenerContainerControl(component, it.equals(RABBIT)));
+        .map(it -> new ListenerContainerControl(component, container, it.equals(RABBIT)));
   }
 
   @Override
@@ -69,18 +73,23 @@ final class ListenerContainerControl extends ComponentControl {
   void doStart() {
     lineage = Lineage.capture();
     owner = findLeadership();
-    Class<?> type = component.getClass();
+    Class<?> type = container.getClass();
     Object listener =
-        ReflectionUtils.invokeMethod(ClassUtils.getMethod(type, "getMessageListener"), component);
+        ReflectionUtils.invokeMethod(ClassUtils.getMethod(type, "getMessageListener"), container);
     if (listener != null && listener != wrapped) {
       ProxyFactory proxy = new ProxyFactory(listener);
       proxy.addAdvice((MethodInterceptor) this::deliver);
       wrapped = proxy.getProxy(listener.getClass().getClassLoader());
       Method setup = ClassUtils.getMethod(type, "setupMessageListener", (Class<?>[]) null);
-      ReflectionUtils.invokeMethod(setup, component, wrapped);
+      ReflectionUtils.invokeMethod(setup, container, wrapped);
     }
     // The consumers' loops must not be tasks themselves, which a hand-over would wait for.
     CurrentLeadership.runDetached(super::doStart);
+  }
+
+  @Override
+  boolean isWorking() {
+    return component.isRunning() && container.isRunning();
   }
 
   /** RabbitMQ's direct container can run its callback before it has stopped, or never. */
@@ -114,9 +123,9 @@ final class ListenerContainerControl extends ComponentControl {
   /** Whether the broker repeats a failed delivery. If not, failing it could only lose more. */
   private boolean isRedelivered() {
     if (isRabbit) {
-      return Rabbit.isAcknowledged(component);
+      return Rabbit.isAcknowledged(container);
     }
-    BeanWrapperImpl jms = new BeanWrapperImpl(component);
+    BeanWrapperImpl jms = new BeanWrapperImpl(container);
     return Boolean.TRUE.equals(jms.getPropertyValue("sessionTransacted"))
         || Objects.equals(jms.getPropertyValue("sessionAcknowledgeMode"), CLIENT_ACKNOWLEDGE)
         || TransactionSynchronizationManager.isActualTransactionActive();
@@ -143,7 +152,7 @@ final class ListenerContainerControl extends ComponentControl {
 
   /** A JMS broker may redeliver without a delay, and gives a message up after a few attempts. */
   private void awaitStop() throws InterruptedException {
-    for (long at = 0; at < STOP_WAIT_MILLIS && component.isRunning(); at += STOP_CHECK_MILLIS) {
+    for (long at = 0; at < STOP_WAIT_MILLIS && container.isRunning(); at += STOP_CHECK_MILLIS) {
       Thread.sleep(STOP_CHECK_MILLIS);
     }
   }
@@ -154,10 +163,10 @@ final class ListenerContainerControl extends ComponentControl {
 
     /** A retry interceptor would use up its attempts on each prefetched message, and drop it. */
     static void checkBeforeAdvice(ListenerContainerControl control) {
-      ((AbstractMessageListenerContainer) control.component)
+      ((AbstractMessageListenerContainer) control.container)
           .addAfterReceivePostProcessors(message -> {
             Optional<IncumbentException> rejection = Deliveries.findRejection(control.owner);
-            if (rejection.isPresent() && isAcknowledged(control.component)) {
+            if (rejection.isPresent() && isAcknowledged(control.container)) {
               throw requeue(rejection.get());
             }
             return message;
