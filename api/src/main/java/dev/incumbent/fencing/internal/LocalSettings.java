@@ -15,9 +15,14 @@ public record LocalSettings(Map<String, String> values) {
 
   public LocalSettings {
     values = Map.copyOf(values);
+  }
+
+  /** Returns the settings of a transaction, and makes {@link #areInUse} true if it has any. */
+  public static LocalSettings of(Map<String, String> values) {
     if (!values.isEmpty()) {
       areInUse = true;
     }
+    return new LocalSettings(values);
   }
 
   /** False until a transaction of this process has had one, so that most applications never ask. */

@@ -215,11 +215,11 @@ record Fingerprints(SessionFactoryImplementor factory) {
 
     @SuppressWarnings({"unchecked", "rawtypes"})
     private static Object decode(BasicType<?> type, Object encoded) {
-      return type.getJavaTypeDescriptor() instanceof FormatMapperBasedJavaType<?> json
-          ? json.fromString((String) encoded)
-          : type.getValueConverter() instanceof BasicValueConverter converter
-              ? converter.toDomainValue(encoded)
-              : encoded;
+      if (type.getJavaTypeDescriptor() instanceof FormatMapperBasedJavaType<?> json) {
+        return json.fromString((String) encoded);
+      }
+      BasicValueConverter converter = type.getValueConverter();
+      return converter == null ? encoded : converter.toDomainValue(encoded);
     }
   }
 }

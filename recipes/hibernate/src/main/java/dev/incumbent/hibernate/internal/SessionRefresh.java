@@ -400,7 +400,7 @@ final class SessionRefresh {
   private boolean mergeValue(EntityState state, int i, @Nullable Object stored) {
     Type type = state.types[i];
     // A column can lose a time's zone, and a driver has two forms of a real.
-    if (stored instanceof Temporal || stored instanceof Double
+    if ((stored instanceof Temporal || stored instanceof Double)
         ? fingerprints.isStoredAs(type, state.known[i], stored)
         : fingerprints.areEqual(type, state.known[i], stored)) {
       return false;

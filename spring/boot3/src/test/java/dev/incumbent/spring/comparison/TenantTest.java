@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.hibernate.Hibernate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -132,7 +133,7 @@ class TenantTest {
           assertThat(account().notes).containsExactly("acme note");
           assertThat(account().branch.city).isEqualTo("acme city");
         };
-    Runnable load = () -> steps.tx(() -> account().notes.size());
+    Runnable load = () -> steps.tx(() -> Hibernate.initialize(account().notes));
     assertThat(locked(use(ACME), load, change, TenantTest::deposit, check, TenantTest::deposit))
         .isEqualTo("acme has 110");
     Runnable shared = other("UPDATE shared.account SET balance = 100");
@@ -253,9 +254,9 @@ class TenantTest {
     Supplier<Branch> branch = () -> steps.em.find(Branch.class, 1L);
     Runnable check = () -> assertThat(branch.get().city).isEqualTo("moved");
     Runnable move = other("UPDATE branch SET city = 'moved'");
-    assertSame("acme has 15", use(ACME), branch::get, TenantTest::load, TenantTest::deposit);
-    assertThat(locked(use(ACME), branch::get, move, TenantTest::deposit, check))
-        .isEqualTo("acme has 15");
+    Runnable find = () -> assertThat(branch.get()).isNotNull();
+    assertSame("acme has 15", use(ACME), find, TenantTest::load, TenantTest::deposit);
+    assertThat(locked(use(ACME), find, move, TenantTest::deposit, check)).isEqualTo("acme has 15");
   }
 
   @Test

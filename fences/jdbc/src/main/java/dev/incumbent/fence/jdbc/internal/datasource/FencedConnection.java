@@ -178,7 +178,7 @@ public final class FencedConnection {
       return pass(target, method, args);
     }
     if (first == LocalSettings.class) {
-      return method.getName().equals("unwrap") ? settings.current() : Boolean.TRUE;
+      return method.getName().equals("unwrap") ? settings.current() : true;
     }
     settings.noteConnectionCall(method.getName(), first);
     transaction.end().noteCall(method.getName(), args != null);

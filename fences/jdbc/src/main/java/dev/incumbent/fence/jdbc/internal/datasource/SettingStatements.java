@@ -162,7 +162,7 @@ final class SettingStatements {
       String text = String.join("", value.stream().map(SettingStatements::unquote).toList());
       values.put(name, name.equals("search_path") ? text.replace(", ", ",") : text);
     }
-    current = new LocalSettings(values);
+    current = LocalSettings.of(values);
   }
 
   private static boolean isQuoted(String token) {
