@@ -14,6 +14,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
@@ -31,6 +32,32 @@ final class PostgresTaskTest extends SessionTaskContract {
     Database.Address own = database().address();
     return new Database.Address(own.url() + "?currentSchema=" + schema, own.user(), "")
         .dataSource();
+  }
+
+  /** The driver reports no counts for such a batch. */
+  @ParameterizedTest
+  @CsvSource({"UPDATE SET id = stock.id, 1", "UPDATE SET id = 0 WHERE false, 0", "NOTHING, 0"})
+  void reportsARewrittenBatchOfUpsertsThatMustWrite(String action, int commits) throws Exception {
+    database()
+        .run(
+            "CREATE TABLE IF NOT EXISTS stock (id INT PRIMARY KEY)",
+            "INSERT INTO stock VALUES (1), (2) ON CONFLICT DO NOTHING");
+    Database.Address own = database().address();
+    var rewriting = new Database.Address(own.url() + "?reWriteBatchedInserts=true", own.user(), "");
+    FencedScene batches = FencedScene.created(database(), rewriting.dataSource());
+    var reported = batches.reported(6);
+    String upsert = "INSERT INTO stock VALUES (?) ON CONFLICT (id) DO " + action;
+
+    try (Connection connection = batches.dataSource().getConnection();
+        PreparedStatement batch = connection.prepareStatement(upsert)) {
+      for (int id = 1; id <= 2; id++) {
+        batch.setInt(1, id);
+        batch.addBatch();
+      }
+      assertThat(reported.run(false, batch::executeBatch))
+          .containsOnly(commits == 0 ? 0 : PreparedStatement.SUCCESS_NO_INFO);
+    }
+    assertThat(reported.commits()).hasValue(commits);
   }
 
   @ParameterizedTest

@@ -384,6 +384,35 @@ abstract class TaskContract {
 
   @ParameterizedTest
   @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  final void reportsOnlyTheChangesThatPrecedeARolledBackSavepoint(boolean isTask, boolean isSql)
+      throws Exception {
+    var reported = scene.reported(6);
+    try (Connection connection = scene.dataSource().getConnection()) {
+      connection.setAutoCommit(false);
+      Callable<Boolean> undone =
+          () -> {
+            if (isSql) {
+              return execute(
+                  connection, "SAVEPOINT a", insertOf("undone"), "ROLLBACK TO SAVEPOINT a");
+            }
+            var savepoint = connection.setSavepoint();
+            execute(connection, insertOf("undone"));
+            connection.rollback(savepoint);
+            return true;
+          };
+      reported.run(isTask, undone);
+      connection.commit();
+      assertThat(reported.commits()).hasValue(0);
+
+      reported.run(isTask, () -> execute(connection, insertOf("entry")));
+      reported.run(isTask, undone);
+      connection.commit();
+    }
+    assertThat(reported.commits()).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
   final void reportsAWriteThatHasReturnedARow(boolean isTask, boolean isExecute) throws Exception {
     assumeTrue(database().dialect() != SqlDialect.MYSQL, "It has no RETURNING");
     String delete = "DELETE FROM ledger WHERE scope = '" + scene.ledger().scope() + "'";

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * driver's own API changes is not seen.
  */
 final class ChangedRows {
-  /** It adds a row or fails, so it needs no count, which a rewritten batch lacks. */
+  /** It writes a row or fails, so it needs no count, which a rewritten batch lacks. */
   private static final Pattern PLAIN_INSERT =
-      Pattern.compile("(?is)\\s*INSERT\\s+INTO\\b(?!.*\\b(SELECT|CONFLICT|DUPLICATE)\\b)");
+      Pattern.compile("(?is)\\s*INSERT\\s+INTO\\b(?!.*\\b(SELECT|NOTHING|WHERE|DUPLICATE)\\b)");
 
   private ChangedRows() {}
 
