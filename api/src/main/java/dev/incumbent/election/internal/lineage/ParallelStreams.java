@@ -136,15 +136,21 @@ public final class ParallelStreams {
       this.depth = outer == null ? 1 : outer.depth + 1;
     }
 
-    /** A former leader's periodic task would cause the rejection of other streams for ever. */
+    /**
+     * A former leader's periodic task would cause the rejection of other streams for ever. One that
+     * may still query can find work, so it counts from its first rejected write, for one execution.
+     */
     private static Lineage findWork() {
       Lineage work = Lineage.ofThread(Lineage.current());
       return work.transform(all ->
           all.filter(it -> !Lineage.isExempt(it))
-              .filter(it -> !work.isLeftOver || !it.remaining().isZero()));
+              .filter(it -> !work.isLeftOver || work.mayOnlyQuery() || !it.remaining().isZero()));
     }
 
     boolean counts() {
+      if (lineage.isLeftOver && lineage.mayOnlyQuery()) {
+        return false;
+      }
       boolean isDue = ALL.size() <= ALWAYS_READ || System.nanoTime() - nextReadNanos >= 0;
       boolean isThere = (isDue || isLost()) && isInStream(thread.getStackTrace(), depth);
       if (isDue && !isThere) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.internal.lineage.LeadershipScope;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
@@ -135,6 +136,7 @@ abstract class LostQueryContract {
   @ValueSource(
       strings = {
         "SELECT 1; COMMIT; %s",
+        "SELECT 1 /* /* */ ' */; COMMIT; SELECT 2 /* ' */",
         "SELECT entry FROM ledger FOR UPDATE",
         "WITH w AS (%s RETURNING 1) SELECT * FROM w",
         "SET TRANSACTION READ WRITE"
@@ -193,6 +195,45 @@ abstract class LostQueryContract {
       end.complete(true);
       threads.shutdown();
     }
+  }
+
+  /** An idle poller has only ever run queries, and can find work after the hand-over. */
+  @Test
+  final void s3_aRejectedWriteStopsTheOtherElementsOfAReadersStream() throws Exception {
+    handOver();
+    try (ForkJoinPool threads = new ForkJoinPool(4)) {
+      Callable<Boolean> write = () -> inParallelStream(() -> tryInsert("stale"));
+      Callable<Boolean> request = () -> inParallelStream(() -> tryInsert("while it only reads"));
+      Callable<Boolean> element =
+          () -> {
+            assertThat(onOtherThread(threads, request)).isTrue();
+            return tryInsert("stale");
+          };
+      Callable<Boolean> poll = () -> inParallelStream(element) || onOtherThread(threads, write);
+
+      assertThat(threads.submit(() -> tickMarked(poll)).get()).isFalse();
+    }
+  }
+
+  private boolean tickMarked(Callable<Boolean> execution) throws Exception {
+    return LeadershipScope.callTask(periodic.renewed().enter(), execution::call);
+  }
+
+  private boolean tryInsert(String entry) throws Exception {
+    try {
+      insert(scene, entry, 0);
+      return true;
+    } catch (LeadershipLostException _) {
+      return false;
+    }
+  }
+
+  /** Unlike a join, this wait never runs the task itself. */
+  private static boolean onOtherThread(ForkJoinPool threads, Callable<Boolean> task)
+      throws Exception {
+    var result = threads.submit(task);
+    Await.until(result::isDone);
+    return result.get();
   }
 
   private static boolean inParallelStream(Callable<Boolean> element) {

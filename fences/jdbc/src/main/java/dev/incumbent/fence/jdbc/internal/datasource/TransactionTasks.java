@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc.internal.datasource;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.lineage.Lineage;
+import dev.incumbent.election.internal.lineage.ParallelStreams;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.H2FenceDialect;
@@ -99,6 +100,7 @@ final class TransactionTasks {
     try {
       lineage.leaderships().forEach(Lineage::requireValid);
     } catch (IncumbentException e) {
+      ParallelStreams.noteRejection();
       if (transaction.isBegunByCommand()) {
         rollBackByCommand();
       }

@@ -434,10 +434,11 @@ public final class PostgresFenceDialect implements FenceDialect {
         : others;
   }
 
+  /** With {@code cleanupSavepoints}, older drivers release the setting along with a savepoint. */
   @Override
   public boolean tryMakeReadOnly(Connection connection) throws SQLException {
     UnnamedStatements.execute(connection, "SET TRANSACTION READ ONLY");
-    return true;
+    return UnnamedStatements.isTrue(connection, "SHOW transaction_read_only");
   }
 
   /** Locking a row also assigns a transaction id, and so counts as a write. */

@@ -126,8 +126,8 @@ public final class SqlCommands {
 
   private static final Pattern SELECT_OR_WITH = exemption("[\\s(]*+(?:SELECT|WITH)\\b");
 
-  /** Escapes and comments that MySQL reads differently from {@link #split}. */
-  private static final Pattern AMBIGUOUS = Pattern.compile("[\\\\#$]|--|/\\*M?!");
+  /** Escapes and comments that a database reads differently from {@link #split}. */
+  private static final Pattern AMBIGUOUS = Pattern.compile("(?s)[\\\\#$]|--|/\\*(?:M?!|.*/\\*)");
 
   private static final Pattern TRANSACTION_CONTROL =
       words(
