@@ -27,7 +27,7 @@ final class CommitReport {
   /** That change was in a JTA transaction, whose end the connection may not see. */
   private boolean isManaged;
 
-  /** The JDBC savepoints that precede every such change. A rollback to another leaves some. */
+  /** The savepoints that precede every such change. A rollback to another leaves some. */
   private final Set<Object> earlySavepoints = new HashSet<>();
 
   /**
@@ -40,6 +40,11 @@ final class CommitReport {
 
   /** Returns whether the statement has made a change that is not yet recorded. */
   boolean isNewChange(List<String> commands, Statement statement, @Nullable Object result) {
+    String last = commands.getLast();
+    if (!SqlCommands.isPlain(last)) {
+      SqlCommands.findSavepointSet(last).ifPresent(this::noteSavepoint);
+      SqlCommands.findSavepointRolledBackTo(last).ifPresent(it -> noteSavepointEnd(it, false));
+    }
     if (commands.stream().anyMatch(SqlCommands::onlyRollsBack)) {
       if (commands.stream().anyMatch(SqlCommands::endsTransaction)) {
         rolledBack();
@@ -69,7 +74,10 @@ final class CommitReport {
   }
 
   void noteSavepoint(Object savepoint) {
-    if (!hasChangedRows) {
+    if (hasChangedRows) {
+      // SQL text can use a name again.
+      earlySavepoints.remove(savepoint);
+    } else {
       earlySavepoints.add(savepoint);
     }
   }
