@@ -38,6 +38,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -238,6 +239,46 @@ class TaskOwnershipTest extends TaskFixture {
     assertAfterHandOver(STORED);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("ci")
+  void s3_indirectFollowersOfACommitSurviveAHandOver(boolean withIncumbent) throws Exception {
+    start(withIncumbent);
+    Executor pool = replica.bean("pooled", Executor.class);
+    Runnable lastStage = late("a pipeline's sixth stage");
+    Renewed ofCallback = new Renewed(late("an event of afterCommit"));
+    Renewed ofCall = new Renewed(late("a procedure's call"));
+
+    work.lead(() -> {
+      commit(
+          new Renewed(() -> {
+            var gate = new CompletableFuture<Void>();
+            var stage = CompletableFuture.runAsync(gate::join, pool);
+            for (int i = 0; i < 4; i++) {
+              stage = stage.thenRunAsync(() -> {}, pool);
+            }
+            var _ = stage.thenRunAsync(lastStage, pool);
+            gate.complete(null);
+          }));
+      transaction(_ -> {
+        work.insert();
+        TransactionSynchronizationManager.registerSynchronization(
+            new TransactionSynchronization() {
+              @Override
+              public void afterCommit() {
+                replica.context().publishEvent(ofCallback);
+              }
+            });
+      });
+      transaction(_ -> {
+        replica.bean(JdbcTemplate.class).execute("CALL 1");
+        replica.context().publishEvent(ofCall);
+      });
+    });
+
+    assertAfterHandOver(STORED);
+  }
+
   @Test
   @Tag("ci")
   void s3_rejectsTheTasksThatFollowNoCommittedWrite() throws Exception {
@@ -365,6 +406,33 @@ class TaskOwnershipTest extends TaskFixture {
     Await.answer(isCreated);
 
     assertAfterHandOver(STORED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void s3_theWorkerOfAFactoryBeansProductOutlivesItsFirstUser(boolean withIncumbent)
+      throws Exception {
+    start(withIncumbent);
+    Runnable workers = lateOnEachExecutor("a factory bean's product");
+    var context = (GenericApplicationContext) replica.context();
+    context.getBeanFactory().registerSingleton("product", new WorkerFactory(workers));
+
+    leadUntilHandOver(() -> context.getBean("product"));
+
+    assertAfterHandOver(STORED);
+  }
+
+  private record WorkerFactory(Runnable start) implements FactoryBean<String> {
+    @Override
+    public String getObject() {
+      start.run();
+      return "product";
+    }
+
+    @Override
+    public Class<?> getObjectType() {
+      return String.class;
+    }
   }
 
   @Test

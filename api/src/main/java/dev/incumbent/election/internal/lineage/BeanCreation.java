@@ -15,10 +15,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: thread-safe.
  */
 public final class BeanCreation {
-  /** Spring's and Quarkus' classes that create only the beans which the application shares. */
+  /**
+   * Spring's and Quarkus' classes that create the beans which the application shares. A factory
+   * bean's product counts as one, because it is by default.
+   */
   static final Set<String> SINGLETONS =
       Set.of(
           "org.springframework.beans.factory.support.DefaultSingletonBeanRegistry",
+          "org.springframework.beans.factory.support.FactoryBeanRegistrySupport",
           "io.quarkus.arc.impl.AbstractSharedContext");
 
   /** Cheaper, for the question that each task asks. */

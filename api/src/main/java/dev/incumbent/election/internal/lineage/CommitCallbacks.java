@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,12 @@ public final class CommitCallbacks {
   private static final List<String> CALLERS =
       List.of(
           "org.springframework.transaction.support.TransactionSynchronizationUtils", "com.arjuna.");
+
+  /** Starts each stage of a pipeline, so different stages have the same stack. */
+  private static final String NEXT_STAGE = "java.util.concurrent.CompletableFuture.postComplete";
+
+  /** A pipeline with more stages is taken for a loop. */
+  private static final int MAX_STAGES = 32;
 
   private static final ThreadLocal<@Nullable CommitCallbacks> INNERMOST = new ThreadLocal<>();
 
@@ -73,7 +80,9 @@ public final class CommitCallbacks {
         stack.stream().takeWhile(it -> CALLERS.stream().noneMatch(it::startsWith)).toList();
     Set<Integer> chain = new HashSet<>(work.chain);
     // Without repeated frames, a program has finitely many steps.
-    if (!chain.add(step.stream().distinct().toList().hashCode())) {
+    int id = step.stream().distinct().toList().hashCode();
+    int repeats = step.stream().anyMatch(it -> it.startsWith(NEXT_STAGE)) ? MAX_STAGES : 1;
+    if (IntStream.range(0, repeats).noneMatch(it -> chain.add(id + it))) {
       return work.transform(all -> all.map(RememberedLeadership::withoutExemption));
     }
     List<GrantId> committed =

@@ -27,6 +27,7 @@ final class CommitSynchronization implements TransactionSynchronization, Priorit
     if (TransactionSynchronizationManager.isSynchronizationActive()
         && TransactionSynchronizationManager.isActualTransactionActive()) {
       TransactionSynchronizationManager.registerSynchronization(FIRST);
+      TransactionSynchronizationManager.registerSynchronization(Extension.INSTANCE);
     }
   }
 
@@ -43,10 +44,32 @@ final class CommitSynchronization implements TransactionSynchronization, Priorit
     CommitCallbacks.noteWrite();
   }
 
+  /**
+   * Moves the end behind the listeners of events that the other {@code afterCommit} callbacks have
+   * published. If one of those throws, this is not called, and the first end applies.
+   */
+  private enum Extension implements TransactionSynchronization {
+    INSTANCE;
+
+    @Override
+    public void afterCommit() {
+      for (var callback : TransactionSynchronizationManager.getSynchronizations()) {
+        if (callback instanceof Last last) {
+          last.isReplaced = true;
+        }
+      }
+      TransactionSynchronizationManager.registerSynchronization(new Last());
+    }
+  }
+
   private static final class Last implements TransactionSynchronization {
+    private boolean isReplaced;
+
     @Override
     public void afterCompletion(int status) {
-      CommitCallbacks.end();
+      if (!isReplaced) {
+        CommitCallbacks.end();
+      }
     }
   }
 }

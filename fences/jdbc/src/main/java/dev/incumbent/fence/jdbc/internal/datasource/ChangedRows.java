@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * to the server, and consumes no result.
  *
  * <p>A write that returns rows counts if it has returned one. For a writing {@code WITH}, those are
- * the rows of its main query, because no driver reports more. What a procedure, a function or the
- * driver's own API changes is not seen.
+ * the rows of its main query, because no driver reports more. A procedure's call always counts,
+ * because no driver reports what it has changed. What a function or the driver's own API changes is
+ * not seen.
  */
 final class ChangedRows {
   /** It writes a row or fails, so it needs no count, which a rewritten batch lacks. */
@@ -29,7 +30,8 @@ final class ChangedRows {
    */
   static boolean areShownBy(List<String> commands, Statement statement, @Nullable Object result) {
     try {
-      return hasRows(commands, statement, result)
+      return (commands.stream().anyMatch(SqlCommands::isCall)
+              || hasRows(commands, statement, result))
           && commands.stream().anyMatch(SqlCommands::isApplicationWrite);
     } catch (SQLException _) {
       // The statement has succeeded, and must not fail for a question that the user did not ask.
