@@ -75,7 +75,7 @@ abstract class MysqlJobsContract extends JobControlContract {
 
     RunRecord run = awaitRun(jobs, "daily", day(1), RunState.FAILED);
     assertThat(run.attempts()).isOne();
-    assertThat(run.detail()).contains("not retried", "may have committed");
+    assertThat(run.detail()).contains("not repeated", "may have committed");
     assertThat(effects()).containsExactly("paid");
     setClock(day(2));
     awaitRun(jobs, "daily", day(2), RunState.FAILED);
