@@ -27,8 +27,8 @@ func (f TxFunc) ExecContext(ctx context.Context, query string, _ ...any) (sql.Re
 // ErrStopped if the lease has ended, and the driver's error for a stale grant or in autocommit
 // mode. The transaction can then only roll back.
 //
-// On MySQL and MariaDB, it returns an error for whatever Transaction accepts. With a *sql.Tx or a
-// TxFunc, statements after DDL or a deadlock are not fenced there.
+// On MySQL and MariaDB, it returns an error for whatever Transaction accepts. With your own
+// *sql.Tx or a TxFunc, statements after DDL or a deadlock are not fenced there.
 //
 // Above READ COMMITTED, it fixes PostgreSQL's snapshot, so run LOCK TABLE before it.
 func (l *Leadership) Fence(ctx context.Context, tx Tx) error { return l.FenceNamed(ctx, tx, "") }

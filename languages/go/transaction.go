@@ -10,12 +10,17 @@ import (
 )
 
 const (
-	// postgresBegin selects a row if an earlier message has started the transaction, in which BEGIN
-	// only warns.
-	postgresBegin = "BEGIN; SELECT WHERE transaction_timestamp() <> statement_timestamp()"
-	// postgresCheck accepts any grant, because the work may add the fence of another leadership.
-	postgresCheck = "SELECT CASE WHEN current_setting('incumbent.fenced', true) <> '' THEN 'incumbent.fenced' END"
-	alreadyOpen   = "incumbent: the connection has an open transaction, so Transaction cannot start; " +
+	// postgresProbe selects a row if an earlier message has started a transaction.
+	postgresProbe = "SELECT WHERE transaction_timestamp() <> statement_timestamp()"
+	// mysqlProbe fails in a transaction. Otherwise it affects only the empty one of BeginTx.
+	mysqlProbe = "SET TRANSACTION READ WRITE"
+	// postgresCheck accepts any grant, because the work may add the fence of another leadership. It
+	// aborts the transaction and has no result set, because lib/pq swaps its reply with unread rows.
+	postgresCheck = "DO $$ BEGIN IF COALESCE(current_setting('incumbent.fenced', true), '') = '' THEN " +
+		"RAISE '" + endedEarly + "'; END IF; END $$"
+	endedEarly = "incumbent: the fenced transaction has ended early; " +
+		"do not commit or roll back inside it, and return each error"
+	alreadyOpen = "incumbent: the connection has an open transaction, so Transaction cannot start; " +
 		"commit or roll back first, or pass the *sql.DB"
 )
 
@@ -30,14 +35,12 @@ type connectionPool interface {
 	Stats() sql.DBStats
 }
 
-// TransactionFunc runs statements in a fenced transaction. Use its ctx for each of them. Close all
-// rows and prepared statements, because a *sql.Conn does not, unlike a *sql.Tx.
-type TransactionFunc func(ctx context.Context, conn *sql.Conn) error
+// TransactionFunc runs statements in a fenced transaction. It must not commit or roll back.
+type TransactionFunc func(ctx context.Context, tx *sql.Tx) error
 
 // Transaction runs work in a fenced transaction, and commits it. It cannot commit after a successor
-// has started. It rolls back if work returns an error or panics, or if ctx has ended; a
-// connection from a pool is then closed. If the connection is lost during the commit, the outcome
-// is unknown.
+// has started. It rolls back if work returns an error or panics, or if ctx has ended. If the
+// connection is lost during the commit, the outcome is unknown.
 //
 // Before it calls work, it returns an error if the connection has an open transaction, ErrStopped
 // if the lease has ended, and the driver's error for a stale grant.
@@ -55,62 +58,39 @@ func (l *Leadership) TransactionNamed(ctx context.Context, db Database, name str
 	if err != nil {
 		return err
 	}
-	conn, err := script.startOn(ctx, db)
+	conn, tx, err := script.beginOn(ctx, db)
 	if err != nil {
 		return causeOf(ctx, err)
 	}
-	_, isBorrowed := db.(connectionPool)
-	if isBorrowed {
+	if _, isBorrowed := db.(connectionPool); isBorrowed {
 		defer conn.Close()
 	}
 	isCommitted := false
 	defer func() {
-		switch {
-		case isCommitted:
-		case isBorrowed && l.fake == nil:
-			discard(conn) // The work may have left rows unread, or goroutines that still write.
-		default:
-			script.rollBack(conn)
+		if !isCommitted {
+			script.rollBack(conn, tx)
 		}
 	}()
-	if err := l.runFenced(ctx, conn, name, work); err != nil {
-		return err
-	}
-	// As with a *sql.Tx, the commit cannot be cancelled, which would leave its outcome unknown.
-	ctx = detachedContext{ctx}
-	if script.begin == postgresBegin {
-		err = requireFenced(ctx, conn)
-	}
-	if err == nil {
-		err = sendEach(ctx, conn, script.commit)
-	}
-	isCommitted = err == nil
-	return err
-}
-
-// requireFenced precedes PostgreSQL's COMMIT, which reports no failure after an ignored error. It
-// reads a value because lib/pq could take the rest of unread rows for the reply to a statement.
-func requireFenced(ctx context.Context, conn *sql.Conn) error {
-	var reply sql.NullString
-	err := conn.QueryRowContext(ctx, postgresCheck).Scan(&reply)
-	if err == nil && reply.String != "incumbent.fenced" {
-		return errors.New("incumbent: the fenced transaction has ended early; do not commit or roll back inside it")
-	}
-	return err
-}
-
-func (l *Leadership) runFenced(ctx context.Context, conn *sql.Conn, name string, work TransactionFunc) error {
-	// Its end closes the rows that work leaves open, and stops the statements of its goroutines.
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
 	ctx = workContext{ctx, l}
-	if err := l.check(ctx, conn, name, false); err != nil {
+	if err = script.startXA(ctx, tx); err == nil {
+		err = l.check(ctx, tx, name, false)
+	}
+	if err != nil {
 		return causeOf(ctx, err)
 	}
-	if err := work(ctx, conn); err != nil {
+	if err := work(ctx, tx); err != nil {
 		return err
 	}
-	return ctx.Err()
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	// The commit cannot be cancelled, which would leave its outcome unknown.
+	err = script.commit(detachedContext{ctx}, conn, tx)
+	isCommitted = err == nil
+	if errors.Is(err, sql.ErrTxDone) {
+		return errors.New(endedEarly)
+	}
+	return err
 }
 
 // causeOf reports a cancellation as BeginTx does. lib/pq calls it a bad connection.
@@ -127,10 +107,8 @@ func acceptsTransaction(tx Tx) bool {
 	return isConn || isPool
 }
 
-type transactionScript struct {
-	begin            string
-	commit, rollback []string
-}
+// transactionScript is empty for a fake. Only MySQL and MariaDB have an xid.
+type transactionScript struct{ probe, xid string }
 
 // scriptFor uses XA on MySQL and MariaDB. They end an ordinary transaction at DDL or a deadlock,
 // and run later statements without the fence. In an XA transaction they reject both instead. It is
@@ -140,72 +118,98 @@ func (l *Leadership) scriptFor(name string) (transactionScript, error) {
 		return transactionScript{}, ErrStopped
 	}
 	if l.fake != nil {
-		return transactionScript{"BEGIN", []string{"COMMIT"}, []string{"ROLLBACK"}}, nil
+		return transactionScript{}, nil
 	}
 	if _, err := (reply{SQL: l.sql}).queries(name, false); err != nil {
 		return transactionScript{}, err
 	}
 	if !l.sql[name].isMySQL() {
-		return transactionScript{postgresBegin, []string{"COMMIT"}, []string{"ROLLBACK"}}, nil
+		return transactionScript{probe: postgresProbe}, nil
 	}
 	id, err := newRequestID()
-	xid := "'incumbent-" + id + "'"
-	return transactionScript{
-		begin:    "XA START " + xid,
-		commit:   []string{"XA END " + xid, "XA COMMIT " + xid + " ONE PHASE"},
-		rollback: []string{"XA END " + xid, "XA ROLLBACK " + xid},
-	}, err
+	return transactionScript{probe: mysqlProbe, xid: "'incumbent-" + id + "'"}, err
 }
 
-func (s transactionScript) startOn(ctx context.Context, db Database) (*sql.Conn, error) {
+// beginOn holds the connection beyond the Tx, so that the pool cannot get it in an XA state.
+func (s transactionScript) beginOn(ctx context.Context, db Database) (*sql.Conn, *sql.Tx, error) {
 	if conn, ok := db.(*sql.Conn); ok {
-		return conn, s.start(ctx, conn)
+		tx, err := s.begin(ctx, conn)
+		return conn, tx, err
 	}
 	pool, ok := db.(connectionPool)
 	if !ok {
-		return nil, fmt.Errorf("incumbent: Transaction cannot start on a %T; pass a *sql.DB or a *sql.Conn", db)
+		return nil, nil, fmt.Errorf("incumbent: Transaction cannot start on a %T; pass a *sql.DB or a *sql.Conn", db)
 	}
 	// As with BeginTx, an idle connection that the server has closed is no error.
 	for stale := pool.Stats().Idle; ; stale-- {
 		conn, err := pool.Conn(ctx)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		if err = s.start(ctx, conn); err == nil {
-			return conn, nil
+		tx, err := s.begin(ctx, conn)
+		if err == nil {
+			return conn, tx, nil
 		}
 		discard(conn)
 		if stale == 0 || !errors.Is(err, driver.ErrBadConn) {
-			return nil, err
+			return nil, nil, err
 		}
 	}
 }
 
-// start leaves an open transaction as it is.
-func (s transactionScript) start(ctx context.Context, conn *sql.Conn) error {
-	result, err := conn.ExecContext(ctx, s.begin)
-	if hasMySQLCode(err, 1399, 1400) { // XAER_RMFAIL and XAER_OUTSIDE
-		return fmt.Errorf("%s: %w", alreadyOpen, err)
+// begin leaves an open transaction as it is. BeginTx alone would commit it on MySQL.
+func (s transactionScript) begin(ctx context.Context, conn *sql.Conn) (*sql.Tx, error) {
+	if s.probe != "" {
+		result, err := conn.ExecContext(ctx, s.probe)
+		if hasMySQLCode(err, 1399, 1568) { // XAER_RMFAIL and ER_CANT_CHANGE_TX_CHARACTERISTICS
+			return nil, fmt.Errorf("%s: %w", alreadyOpen, err)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if rows, _ := result.RowsAffected(); rows > 0 {
+			return nil, errors.New(alreadyOpen)
+		}
 	}
-	if err != nil || s.begin != postgresBegin {
-		return err
-	}
-	if rows, _ := result.RowsAffected(); rows > 0 {
-		return errors.New(alreadyOpen)
-	}
-	return nil
+	// With ctx, database/sql would roll back in a goroutine, possibly after Transaction has returned.
+	return conn.BeginTx(detachedContext{ctx}, nil)
 }
 
-// rollBack reports nothing, so that the caller keeps the original error.
-func (s transactionScript) rollBack(conn *sql.Conn) {
-	ctx, cancel := context.WithTimeout(context.Background(), maxWait)
-	defer cancel()
-	var err error
-	for _, query := range s.rollback { // The last one decides: after a deadlock, XA END fails.
-		_, err = conn.ExecContext(ctx, query)
+// startXA replaces the empty transaction of BeginTx, whatever the session's completion_type.
+func (s transactionScript) startXA(ctx context.Context, tx *sql.Tx) error {
+	if s.xid == "" {
+		return nil
+	}
+	return sendEach(ctx, tx, []string{"ROLLBACK AND NO CHAIN NO RELEASE", "XA START " + s.xid})
+}
+
+// commit ends the Tx before XA, although the server rejects that COMMIT. This closes the rows that
+// would block XA END, and keeps the work's goroutines from writing in autocommit mode afterwards.
+func (s transactionScript) commit(ctx context.Context, conn *sql.Conn, tx *sql.Tx) error {
+	if s.probe == postgresProbe {
+		// PostgreSQL's COMMIT reports no failure after an ignored error or a ROLLBACK.
+		if _, err := tx.ExecContext(ctx, postgresCheck); err != nil {
+			return err
+		}
+	}
+	err := tx.Commit()
+	if s.xid == "" || err != nil && !hasMySQLCode(err, 1399) {
+		return err
+	}
+	return sendEach(ctx, conn, []string{"XA END " + s.xid, "XA COMMIT " + s.xid + " ONE PHASE"})
+}
+
+// rollBack also ends the Tx first. It reports nothing, so that the caller keeps the original error.
+func (s transactionScript) rollBack(conn *sql.Conn, tx *sql.Tx) {
+	err := tx.Rollback()
+	if s.xid != "" {
+		ctx, cancel := context.WithTimeout(context.Background(), maxWait)
+		defer cancel()
+		_, _ = conn.ExecContext(ctx, "XA END "+s.xid) // It fails after a deadlock.
+		_, err = conn.ExecContext(ctx, "XA ROLLBACK "+s.xid)
 	}
 	// With XAER_NOTA and XA_RB…, the server has rolled back already.
-	if err != nil && !hasMySQLCode(err, 1397, 1402, 1613, 1614) {
+	if err != nil && !errors.Is(err, sql.ErrTxDone) && !hasMySQLCode(err, 1397, 1402, 1613, 1614) {
 		discard(conn)
 	}
 }

@@ -17,7 +17,7 @@ func (c cancelledConn) Connect(context.Context) (driver.Conn, error) { return c,
 func (cancelledConn) Driver() driver.Driver                          { return nil }
 func (cancelledConn) Close() error                                   { return nil }
 
-func (c cancelledConn) ExecContext(context.Context, string, []driver.NamedValue) (driver.Result, error) {
+func (c cancelledConn) BeginTx(context.Context, driver.TxOptions) (driver.Tx, error) {
 	c.cancel()
 	return nil, driver.ErrBadConn
 }

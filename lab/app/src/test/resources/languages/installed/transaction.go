@@ -9,6 +9,7 @@ import (
 	"log"
 	"os"
 	"strings"
+	"time"
 
 	_ "github.com/go-sql-driver/mysql"
 	_ "github.com/lib/pq"
@@ -52,15 +53,15 @@ func insert(db incumbent.Tx, id int) error {
 }
 
 func inserting(ids ...int) incumbent.TransactionFunc {
-	return func(_ context.Context, conn *sql.Conn) (err error) {
+	return func(_ context.Context, tx *sql.Tx) (err error) {
 		for i := 0; i < len(ids) && err == nil; i++ {
-			err = insert(conn, ids[i])
+			err = insert(tx, ids[i])
 		}
 		return err
 	}
 }
 
-func never(context.Context, *sql.Conn) error { panic("the work ran") }
+func never(context.Context, *sql.Tx) error { panic("the work ran") }
 
 func lead(work func(*incumbent.Leadership)) {
 	campaign := incumbent.Campaign{Election: "e", Fences: os.Args[1:2]}
@@ -71,16 +72,16 @@ func lead(work func(*incumbent.Leadership)) {
 }
 
 // loseDeadlock relies on InnoDB, which rolls back the transaction that has written less.
-func loseDeadlock(_ context.Context, conn *sql.Conn) error {
+func loseDeadlock(_ context.Context, tx *sql.Tx) error {
 	other, waited := must(admin.Begin()), make(chan error)
 	defer other.Rollback()
 	for id := 100; id < 120; id++ {
 		must(0, insert(other, id))
 	}
-	must(0, insert(conn, 1))
+	must(0, insert(tx, 1))
 	go func() { waited <- insert(other, 1) }()
 	defer func() { must(0, <-waited) }()
-	return insert(conn, 100)
+	return insert(tx, 100)
 }
 
 func closeIdleConnection(pool *sql.DB) {
@@ -98,13 +99,13 @@ func checkOutcomes(l *incumbent.Leadership, db incumbent.Database) {
 	expectError(l.Transaction(background, db, inserting(2, 2)), "uplicate")
 	func() {
 		defer func() { _ = recover() }()
-		_ = l.Transaction(background, db, func(_ context.Context, conn *sql.Conn) error { panic(insert(conn, 3)) })
+		_ = l.Transaction(background, db, func(_ context.Context, tx *sql.Tx) error { panic(insert(tx, 3)) })
 	}()
 	ctx, cancel := context.WithCancel(background)
 	defer cancel()
-	expectError(l.Transaction(ctx, db, func(_ context.Context, conn *sql.Conn) error {
+	expectError(l.Transaction(ctx, db, func(_ context.Context, tx *sql.Tx) error {
 		cancel()
-		return insert(conn, 4)
+		return insert(tx, 4)
 	}), "canceled")
 	fake, _ := incumbent.NewFake(background)
 	must(0, fake.Leadership.Transaction(background, db, inserting(5)))
@@ -117,20 +118,6 @@ func checkOutcomes(l *incumbent.Leadership, db incumbent.Database) {
 		must(0, open.Commit())
 		expectCommitted(1)
 	} else {
-		expectError(l.Transaction(background, db, func(ctx context.Context, conn *sql.Conn) error {
-			must(conn.QueryContext(ctx, "SELECT 1"))
-			return errors.New("rows left open")
-		}), "rows left open")
-		// Whether the driver lets this commit or not, the result must say so.
-		if l.Transaction(background, db, func(ctx context.Context, conn *sql.Conn) error {
-			must(0, insert(conn, 1))
-			_, err := conn.QueryContext(ctx, "SELECT 1")
-			return err
-		}) == nil {
-			expectCommitted(1)
-		}
-		expectCommitted()
-
 		must(0, l.Transaction(background, db, inserting(1)))
 		closeIdleConnection(db.(*sql.DB))
 		must(0, l.Transaction(background, db, inserting(2)))
@@ -138,43 +125,130 @@ func checkOutcomes(l *incumbent.Leadership, db incumbent.Database) {
 	}
 }
 
+// countStatements counts those that the session has prepared and not closed.
+func countStatements(l *incumbent.Leadership, db incumbent.Database) (count int) {
+	query := "SELECT count(*) FROM pg_prepared_statements"
+	must(0, l.Transaction(background, db, func(_ context.Context, tx *sql.Tx) error {
+		if driver != "mysql" {
+			return tx.QueryRow(query).Scan(&count)
+		}
+		var name string
+		var closed int
+		must(0, tx.QueryRow("SHOW SESSION STATUS LIKE 'Com_stmt_prepare'").Scan(&name, &count))
+		must(0, tx.QueryRow("SHOW SESSION STATUS LIKE 'Com_stmt_close'").Scan(&name, &closed))
+		count -= closed
+		return nil
+	}))
+	return count
+}
+
+func checkCleanup(l *incumbent.Leadership, db incumbent.Database) {
+	failure, before := errors.New("the work failed"), countStatements(l, db)
+	for _, outcome := range []error{nil, failure} {
+		err := l.Transaction(background, db, func(_ context.Context, tx *sql.Tx) error {
+			must(tx.Prepare("INSERT INTO entry VALUES (1)"))
+			return outcome
+		})
+		if leaked := countStatements(l, db) - before; err != outcome || leaked != 0 {
+			log.Panicf("got %v, and %d leaked statements", err, leaked)
+		}
+	}
+
+	defer time.AfterFunc(time.Minute, func() { log.Panic("open rows block Transaction") }).Stop()
+	leaveOpen := func(id int, query string, outcome error) error {
+		return l.Transaction(background, db, func(_ context.Context, tx *sql.Tx) error {
+			must(0, insert(tx, id))
+			must(tx.QueryContext(background, query))
+			return outcome
+		})
+	}
+	must(0, leaveOpen(1, "SELECT 1", nil))
+	expectError(leaveOpen(2, "SELECT 1", failure), failure.Error())
+	must(0, insert(db, 3)) // The connection is in autocommit mode again.
+	expectCommitted(1, 3)
+	// Whether the driver lets this commit or not, the result must say so.
+	if leaveOpen(1, "SELECT id FROM entry WHERE id < 0", nil) == nil {
+		expectCommitted(1)
+	}
+	expectCommitted()
+}
+
+func checkEarlyEnd(l *incumbent.Leadership, db incumbent.Database) {
+	endWith := func(end func(*sql.Tx) error) {
+		expectError(l.Transaction(background, db, func(_ context.Context, tx *sql.Tx) error {
+			must(0, insert(tx, 1))
+			_ = end(tx)
+			expectError(insert(tx, 2), sql.ErrTxDone.Error())
+			return nil
+		}), "ended early")
+		must(0, insert(db, 3))
+	}
+	endWith((*sql.Tx).Rollback)
+	expectCommitted(3)
+	endWith((*sql.Tx).Commit)
+	if driver == "mysql" {
+		expectCommitted(3)
+	} else {
+		expectCommitted(1, 3) // That commit was fenced.
+	}
+
+	must(0, l.Transaction(background, db, func(ctx context.Context, tx *sql.Tx) error {
+		must(0, insert(tx, 1))
+		return l.Fence(ctx, tx)
+	}))
+	ended, cancel := context.WithCancel(background)
+	cancel()
+	expectError(l.Transaction(background, db, func(_ context.Context, tx *sql.Tx) error {
+		must(0, insert(tx, 2))
+		expectError(l.Fence(ended, tx), "canceled")
+		_ = insert(tx, 3)
+		return nil
+	}), "")
+	expectCommitted(1)
+}
+
 func checkPostgres(l *incumbent.Leadership, db incumbent.Database) {
-	expectError(l.Transaction(background, db, func(ctx context.Context, conn *sql.Conn) error {
-		_ = inserting(1, 1)(ctx, conn)
+	expectError(l.Transaction(background, db, func(ctx context.Context, tx *sql.Tx) error {
+		_ = inserting(1, 1)(ctx, tx)
 		return nil
 	}), "is aborted")
-	expectError(l.Transaction(background, db, func(ctx context.Context, conn *sql.Conn) error {
-		_, err := conn.ExecContext(ctx, "ROLLBACK")
+	// After this, lib/pq closes the connection of any *sql.Tx, so it must come from a pool.
+	expectError(l.Transaction(background, admin, func(ctx context.Context, tx *sql.Tx) error {
+		_, err := tx.ExecContext(ctx, "ROLLBACK")
 		return err
 	}), "ended early")
-	must(0, l.Transaction(background, db, func(ctx context.Context, conn *sql.Conn) error {
+	expectError(l.Transaction(background, db, func(ctx context.Context, tx *sql.Tx) error {
+		_, err := tx.ExecContext(ctx, "ROLLBACK; BEGIN")
+		return err
+	}), "ended early")
+	must(0, l.Transaction(background, db, func(ctx context.Context, tx *sql.Tx) error {
 		// As the fence of a second leadership does.
-		must(conn.ExecContext(ctx, "SET LOCAL incumbent.fenced = 'another grant'"))
-		return insert(conn, 1)
+		must(tx.ExecContext(ctx, "SET LOCAL incumbent.fenced = 'another grant'"))
+		return insert(tx, 1)
 	}))
 	expectCommitted(1)
 }
 
 func checkMySQL(l *incumbent.Leadership, db incumbent.Database) {
-	must(0, l.Transaction(background, db, func(ctx context.Context, conn *sql.Conn) error {
+	must(0, l.Transaction(background, db, func(ctx context.Context, tx *sql.Tx) error {
 		for _, ddl := range []string{"CREATE TABLE copy (id int)", "DROP TABLE entry"} {
-			_, err := conn.ExecContext(ctx, ddl)
+			_, err := tx.ExecContext(ctx, ddl)
 			expectError(err, "1399")
 		}
-		return insert(conn, 1)
+		return insert(tx, 1)
 	}))
-	expectError(l.Transaction(background, db, func(ctx context.Context, conn *sql.Conn) error {
-		if _, err := conn.ExecContext(ctx, "TRUNCATE entry"); err != nil {
+	expectError(l.Transaction(background, db, func(ctx context.Context, tx *sql.Tx) error {
+		if _, err := tx.ExecContext(ctx, "TRUNCATE entry"); err != nil {
 			return err
 		}
-		return insert(conn, 2)
+		return insert(tx, 2)
 	}), "1399")
 	expectCommitted(1)
 
 	expectError(l.Transaction(background, db, loseDeadlock), "1213")
-	expectError(l.Transaction(background, db, func(ctx context.Context, conn *sql.Conn) error {
-		expectError(loseDeadlock(ctx, conn), "1213")
-		_ = insert(conn, 3)
+	expectError(l.Transaction(background, db, func(ctx context.Context, tx *sql.Tx) error {
+		expectError(loseDeadlock(ctx, tx), "1213")
+		_ = insert(tx, 3)
 		return nil
 	}), "XA")
 	expectError(l.Fence(background, db), "call Transaction")
@@ -185,11 +259,11 @@ func checkTermination(db incumbent.Database) {
 	opened, replaced, ended := make(chan error), make(chan bool), make(chan error)
 	lead(func(l *incumbent.Leadership) {
 		go func() {
-			ended <- l.Transaction(background, db, func(_ context.Context, conn *sql.Conn) error {
-				opened <- insert(conn, 1)
+			ended <- l.Transaction(background, db, func(_ context.Context, tx *sql.Tx) error {
+				opened <- insert(tx, 1)
 				<-replaced
 				for id := 2; id < 5; id++ {
-					_ = insert(conn, id)
+					_ = insert(tx, id)
 				}
 				return nil
 			})
@@ -212,6 +286,8 @@ func main() {
 	pool.SetMaxOpenConns(1)
 	for _, db := range []incumbent.Database{pool, must(admin.Conn(background))} {
 		lead(func(l *incumbent.Leadership) {
+			checkCleanup(l, db)
+			checkEarlyEnd(l, db)
 			checkOutcomes(l, db)
 			if driver == "mysql" {
 				checkMySQL(l, db)
