@@ -15,10 +15,14 @@ import org.jetbrains.annotations.ApiStatus;
 public final class JobRun {
   private final AttemptState state;
 
+  private JobRun(AttemptState state) {
+    this.state = state;
+  }
+
   /** For the scheduler. */
   @ApiStatus.Internal
-  public JobRun(AttemptState state) {
-    this.state = state;
+  public static JobRun of(AttemptState state) {
+    return new JobRun(state);
   }
 
   /** The job's name. */

@@ -69,7 +69,7 @@ final class JobAttempt {
           CurrentLeadership.call(
               run.leadership(),
               () -> {
-                task.run(new JobRun(run));
+                task.run(JobRun.of(run));
                 hasStoppedAtSignal = run.hasReadStop();
                 return run.hasSeenStop() ? Ending.RETURNED_EARLY : Ending.RETURNED;
               }));

@@ -303,7 +303,7 @@ public final class JobRunner {
     if (cancelled) {
       attempt.stop();
     }
-    worker.start(new JobRun(run), run.record(), transactional, settings.database().schema());
+    worker.start(JobRun.of(run), run.record(), transactional, settings.database().schema());
     Ending ending;
     Cause cause;
     Commits found;
