@@ -159,7 +159,8 @@ final class SimulatedCampaign implements JobCampaign {
     world.invariants.note(
         world.time, "the code runs" + (commits ? ", and commits separately" : ""));
     // A stalled runner can start after its takeover, which has already counted its effect.
-    if (world.read().rows().get(JobSimulation.JOB).latest().equals(Optional.of(run))) {
+    RunRecord stored = world.read().rows().get(JobSimulation.JOB).latest().orElseThrow();
+    if (stored.token() == run.token() && stored.state() == RunState.RUNNING) {
       world.repeats.codeRuns(run, commits);
     }
     Duration duration = world.oneIn(12) ? world.seconds(600) : world.seconds(10);
