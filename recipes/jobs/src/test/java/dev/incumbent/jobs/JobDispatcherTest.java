@@ -40,6 +40,7 @@ class JobDispatcherTest implements JobDispatcher.Host {
   private final List<Campaign> campaigns = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private Instant now = START;
+  private int freeSlots = 2;
 
   @Test
   void campaignsOneToFourSecondsAheadForNoMoreJobsThanItsLimit() {
@@ -109,6 +110,22 @@ class JobDispatcherTest implements JobDispatcher.Host {
     pollAt(hour(1));
 
     assertThat(campaigns).extracting(it -> it.job).containsExactly("oldest", "older");
+  }
+
+  @Test
+  void pollsAtTheEndOfACampaignOnlyIfItCouldStartAnother() {
+    add("due", "@hourly");
+    Campaign ended = new Campaign("other", Kind.IF_VACANT, nanos());
+
+    freeSlots = 0;
+    assertThat(dispatcher.wakes(ended, nanos())).isFalse();
+    pollAt(hour(1).plusSeconds(1));
+    assertThat(campaigns).isEmpty();
+
+    freeSlots = 1;
+    assertThat(dispatcher.wakes(ended, nanos())).isTrue();
+    pollAt(now);
+    assertThat(campaigns).hasSize(1);
   }
 
   @Test
@@ -292,7 +309,7 @@ class JobDispatcherTest implements JobDispatcher.Host {
 
   @Override
   public int freeSlots() {
-    return 2;
+    return freeSlots;
   }
 
   @Override

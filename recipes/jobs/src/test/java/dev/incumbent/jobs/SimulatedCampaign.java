@@ -1,7 +1,6 @@
 package dev.incumbent.jobs;
 
 import dev.incumbent.jobs.internal.polling.JobCampaign;
-import dev.incumbent.jobs.internal.polling.JobDispatcher;
 import dev.incumbent.jobs.internal.runner.JobRunner;
 import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobPlan.Leader;
@@ -217,9 +216,7 @@ final class SimulatedCampaign implements JobCampaign {
   private void finish() {
     phase = Phase.FINISHED;
     world.holder = world.holder.filter(it -> it != replica);
-    if (JobDispatcher.wakes(this, world.nanos())) {
-      replica.wake();
-    }
+    replica.ended(this);
   }
 
   @Override

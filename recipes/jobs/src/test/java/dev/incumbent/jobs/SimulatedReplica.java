@@ -96,10 +96,11 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
     leaseEnds = world.time.plus(world.lease);
   }
 
-  /** Other jobs take all its slots. */
+  /** Other jobs take all its slots. The end of their campaigns wakes it. */
   void fillSlots(Duration duration) {
     note("has no slot for " + duration);
     busyUntil = world.time.plus(duration);
+    later(duration, this::wake);
   }
 
   void setDrained(boolean value) {
@@ -260,7 +261,13 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
     }
   }
 
-  void wake() {
+  void ended(JobCampaign finished) {
+    if (dispatcher.wakes(finished, world.nanos())) {
+      wake();
+    }
+  }
+
+  private void wake() {
     isWoken = true;
     if (isSleeping) {
       setAlarm(Duration.ZERO);

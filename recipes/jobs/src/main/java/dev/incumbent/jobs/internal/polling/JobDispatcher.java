@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * thread, clock or I/O: {@link JobScheduler} and the simulation pass it events, one at a time, with
  * the time in nanoseconds. See {@code docs/internals/scheduler.md}.
  *
- * <p>A replica polls after {@code pollInterval}, when a run comes due, when a campaign ends, and
- * after a local change. Retries, requested runs and secondaries are never elected ahead. Nor is a
- * run that a dead leader could make missed: the others stand by late, and may then have to watch
- * that leader for a whole lease.
+ * <p>A replica polls after {@code pollInterval}, when a run comes due, when a campaign ends and a
+ * slot is free, and after a local change. Retries, requested runs and secondaries are never elected
+ * ahead. Nor is a run that a dead leader could make missed: the others stand by late, and may then
+ * have to watch that leader for a whole lease.
  *
  * <p>A replica that rejoins after a drain deploys each job first. Otherwise it would count its own
  * instants from the time of another schedule as due. A deployment that fails is repeated with the
@@ -287,9 +287,12 @@ public final class JobDispatcher {
     return Math.min(campaignAhead(), Math.max(nextPollNanos - nanos, gapNanos));
   }
 
-  /** Whether the end of a campaign wakes the host. Losing an election ahead does not. */
-  public static boolean wakes(JobCampaign ended, long nanos) {
-    return !ended.foundOccupied() || ended.dueNanos() - nanos < 0;
+  /**
+   * Whether the end of a campaign wakes the host. Losing an election ahead does not. Without a free
+   * slot a poll could start nothing, so the run that frees one wakes it. Any thread may ask.
+   */
+  public boolean wakes(JobCampaign ended, long nanos) {
+    return host.freeSlots() > 0 && (!ended.foundOccupied() || ended.dueNanos() - nanos < 0);
   }
 
   private Entry entryOf(Job job) {

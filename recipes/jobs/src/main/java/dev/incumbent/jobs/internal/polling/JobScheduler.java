@@ -196,7 +196,7 @@ public final class JobScheduler implements JobDispatcher.Host {
   }
 
   private void ended(JobCampaign campaign) {
-    if (JobDispatcher.wakes(campaign, System.nanoTime())) {
+    if (dispatcher.wakes(campaign, System.nanoTime())) {
       wake();
     }
   }

@@ -59,7 +59,9 @@ public final class JobCodec {
   }
 
   public static Optional<CronSchedule> parse(String schedule) {
-    if (schedule.endsWith(ADJUSTED)) {
+    if (schedule.isEmpty()) {
+      return Optional.empty(); // Without an exception, because each poll parses such changes.
+    } else if (schedule.endsWith(ADJUSTED)) {
       return parse(scheduleColumn(schedule)).map(CronSchedule::adjustForDst);
     }
     try {

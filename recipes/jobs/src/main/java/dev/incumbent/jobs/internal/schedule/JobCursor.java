@@ -159,7 +159,12 @@ public record JobCursor(long position, List<ClosedRange> closed) {
   }
 
   private Optional<ClosedRange> rangeOf(long second) {
-    return closed.stream().filter(it -> it.contains(second)).findFirst();
+    for (ClosedRange range : closed) {
+      if (range.contains(second)) {
+        return Optional.of(range);
+      }
+    }
+    return Optional.empty();
   }
 
   /** The stored form: {@code POSITION FROM:TO FROM:TO …}. */

@@ -11,11 +11,9 @@ import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.jobs.internal.schedule.JobCodec;
-import dev.incumbent.jobs.internal.schedule.JobCursor;
 import dev.incumbent.jobs.internal.schedule.JobPlan.Step;
 import dev.incumbent.jobs.internal.schedule.JobRow;
 import dev.incumbent.jobs.internal.schedule.JobRow.Request;
-import dev.incumbent.jobs.internal.schedule.ScheduleChanges;
 import dev.incumbent.spi.internal.StoredErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -184,6 +182,7 @@ public final class JobTable {
   private final SqlDialect dialect;
   private final Optional<String> schema;
   private final String clock;
+  private final ProgressCache progress = new ProgressCache();
 
   /**
    * The table in a schema, or else in the connection's current one.
@@ -249,7 +248,9 @@ public final class JobTable {
 
   /** The poll: one query for all jobs. */
   public Reading readAll(Connection connection) throws SQLException {
-    return reading(connection, READ_ALL);
+    Reading reading = reading(connection, READ_ALL);
+    progress.retain(reading.rows().keySet());
+    return reading;
   }
 
   public Reading read(Connection connection, String job) throws SQLException {
@@ -265,9 +266,10 @@ public final class JobTable {
             connection,
             query,
             row -> {
-              if (row.getString("job_name") != null) {
-                rows.put(row.getString("job_name"), jobRow(row));
-                applications.put(row.getString("job_name"), text(row, "job_runner"));
+              String job = row.getString("job_name");
+              if (job != null) {
+                rows.put(job, jobRow(job, row));
+                applications.put(job, text(row, "job_runner"));
               }
               return Instant.ofEpochMilli(row.getLong("db_now"));
             },
@@ -275,14 +277,15 @@ public final class JobTable {
     return new Reading(times.getFirst(), rows, applications);
   }
 
-  private static JobRow jobRow(ResultSet row) throws SQLException {
+  private JobRow jobRow(String job, ResultSet row) throws SQLException {
+    var parsed = progress.parse(job, row.getString("closed"), text(row, "job_detail"));
     Optional<Instant> requestedFor = instant(row, "job_scheduled_for");
     return new JobRow(
-        row.getString("job_name"),
+        job,
         row.getLong("revision"),
         JobCodec.schedule(text(row, "schedule"), row.getInt("job_attempts")),
-        JobCursor.parse(row.getString("closed"), JobCodec.skips(text(row, "job_detail"))),
-        ScheduleChanges.parse(JobCodec.changes(text(row, "job_detail"))),
+        parsed.cursor(),
+        parsed.changes(),
         row.getInt("paused") != 0,
         instant(row, "job_requested_at").map(at -> new Request(at, requestedFor)),
         row.getLong("last_run"),
