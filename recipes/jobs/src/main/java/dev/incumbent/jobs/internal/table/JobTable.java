@@ -25,7 +25,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -182,7 +181,7 @@ public final class JobTable {
   private final SqlDialect dialect;
   private final Optional<String> schema;
   private final String clock;
-  private final ProgressCache progress = new ProgressCache();
+  private final JobRowParser parser = new JobRowParser();
 
   /**
    * The table in a schema, or else in the connection's current one.
@@ -249,7 +248,7 @@ public final class JobTable {
   /** The poll: one query for all jobs. */
   public Reading readAll(Connection connection) throws SQLException {
     Reading reading = reading(connection, READ_ALL);
-    progress.retain(reading.rows().keySet());
+    parser.retain(reading.rows().keySet());
     return reading;
   }
 
@@ -268,56 +267,13 @@ public final class JobTable {
             row -> {
               String job = row.getString("job_name");
               if (job != null) {
-                rows.put(job, jobRow(job, row));
-                applications.put(job, text(row, "job_runner"));
+                rows.put(job, parser.jobRow(job, row));
+                applications.put(job, JobRowParser.text(row, "job_runner"));
               }
               return Instant.ofEpochMilli(row.getLong("db_now"));
             },
             values);
     return new Reading(times.getFirst(), rows, applications);
-  }
-
-  private JobRow jobRow(String job, ResultSet row) throws SQLException {
-    var parsed = progress.parse(job, row.getString("closed"), text(row, "job_detail"));
-    Optional<Instant> requestedFor = instant(row, "job_scheduled_for");
-    return new JobRow(
-        job,
-        row.getLong("revision"),
-        JobCodec.schedule(text(row, "schedule"), row.getInt("job_attempts")),
-        parsed.cursor(),
-        parsed.changes(),
-        row.getInt("paused") != 0,
-        instant(row, "job_requested_at").map(at -> new Request(at, requestedFor)),
-        row.getLong("last_run"),
-        instant(row, "succeeded_at"),
-        JobCodec.wasFailing(row.getInt("job_failures")),
-        row.getString("job") == null ? Optional.empty() : Optional.of(run(row)));
-  }
-
-  private static RunRecord run(ResultSet row) throws SQLException {
-    return new RunRecord(
-        row.getString("job"),
-        row.getLong("run"),
-        Instant.ofEpochMilli(row.getLong("scheduled_for")),
-        instant(row, "requested_at"),
-        RunState.valueOf(row.getString("state").toUpperCase(Locale.ROOT)),
-        row.getInt("attempts"),
-        row.getInt("failures"),
-        Instant.ofEpochMilli(row.getLong("started_at")),
-        instant(row, "finished_at"),
-        instant(row, "retry_at"),
-        text(row, "runner"),
-        row.getLong("token"),
-        text(row, "detail"));
-  }
-
-  private static Optional<Instant> instant(ResultSet row, String column) throws SQLException {
-    long millis = row.getLong(column);
-    return row.wasNull() ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
-  }
-
-  private static String text(ResultSet row, String column) throws SQLException {
-    return Optional.ofNullable(row.getString(column)).orElse("");
   }
 
   /** Newest first. */
@@ -327,7 +283,7 @@ public final class JobTable {
         "SELECT "
             + RUN_COLUMNS
             + " FROM {table} r WHERE job = ? AND run > 0 ORDER BY run DESC LIMIT ?",
-        JobTable::run,
+        JobRowParser::run,
         job,
         limit);
   }
@@ -335,7 +291,7 @@ public final class JobTable {
   /** The result of a query for {@link #RUN_COLUMNS}. */
   public List<RunRecord> runs(Connection connection, String query, Object... values)
       throws SQLException {
-    return query(connection, query, JobTable::run, values);
+    return query(connection, query, JobRowParser::run, values);
   }
 
   public List<RunRecord> longestSuccesses(Connection connection, String job, long afterRun)
@@ -345,13 +301,13 @@ public final class JobTable {
             + RUN_COLUMNS
             + " FROM {table} r WHERE job = ? AND run > ? AND state = 'succeeded'"
             + " ORDER BY finished_at - started_at DESC LIMIT 2";
-    return query(connection, query, JobTable::run, job, afterRun);
+    return query(connection, query, JobRowParser::run, job, afterRun);
   }
 
   public Optional<RunRecord> findRun(Connection connection, String job, long number)
       throws SQLException {
     String query = "SELECT " + RUN_COLUMNS + " FROM {table} r WHERE run = ? AND job = ?";
-    return query(connection, query, JobTable::run, number, job).stream().findFirst();
+    return query(connection, query, JobRowParser::run, number, job).stream().findFirst();
   }
 
   /** Whether 0.12.0 started the run; see {@link JobCodec}. */

@@ -16,13 +16,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-final class ProgressCacheTest {
+final class JobRowParserTest {
   private final JobTable table = new JobTable(SqlDialect.H2, Optional.empty(), Optional.empty());
   private final Connection connection = DriverManager.getConnection("jdbc:h2:mem:");
   private final JobRow created =
       new JobPlan(JobDefinition.onRequest("job")).created(0, Instant.ofEpochSecond(100));
 
-  ProgressCacheTest() throws SQLException {
+  JobRowParserTest() throws SQLException {
     table.create(connection);
     table.insertJob(connection, created);
   }
