@@ -9,6 +9,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A connection of which one method does something else, or something more. */
@@ -102,6 +103,22 @@ final class ConnectionAround {
           }
           return Statement.class.isAssignableFrom(returned)
               ? countingResultSets(returned, result, open)
+              : result;
+        });
+  }
+
+  /** Changes the SQL that is sent through the target, or through its connections and statements. */
+  static <T> T rewriting(Class<T> type, Object target, UnaryOperator<String> rewrite) {
+    return proxy(
+        type,
+        (method, args) -> {
+          if (args != null && args[0] instanceof String sql) {
+            args[0] = rewrite.apply(sql);
+          }
+          Object result = invoke(target, method, args);
+          Class<?> returned = method.getReturnType();
+          return result != null && (returned == Connection.class || returned == Statement.class)
+              ? rewriting(returned, result, rewrite)
               : result;
         });
   }

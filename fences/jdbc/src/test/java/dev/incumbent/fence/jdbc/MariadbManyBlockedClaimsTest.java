@@ -1,13 +1,10 @@
 package dev.incumbent.fence.jdbc;
 
+import static dev.incumbent.fence.jdbc.ConnectionAround.rewriting;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
@@ -52,31 +49,12 @@ final class MariadbManyBlockedClaimsTest extends ManyBlockedClaimsContract {
       int first = database().sessionId(newest);
       UnaryOperator<String> spare =
           sql ->
-              sql.matches("KILL [0-9]+") && Integer.parseInt(sql.substring(5)) < first
+              sql.matches("KILL [0-9].*")
+                      && Integer.parseInt(sql.replaceAll("KILL | \\+ 0", "")) < first
                   ? "DO 0"
                   : sql;
 
       assertBlockedClaimsLeaveRoom(rewriting(DataSource.class, database().dataSource(), spare));
     }
-  }
-
-  private static <T> T rewriting(Class<T> type, Object target, UnaryOperator<String> rewrite) {
-    InvocationHandler calls =
-        (_, method, arguments) -> {
-          if (arguments != null && arguments[0] instanceof String sql) {
-            arguments[0] = rewrite.apply(sql);
-          }
-          try {
-            Object result = method.invoke(target, arguments);
-            Class<?> returned = method.getReturnType();
-            return returned == Connection.class || returned == Statement.class
-                ? rewriting(returned, result, rewrite)
-                : result;
-          } catch (InvocationTargetException e) {
-            throw e.getCause();
-          }
-        };
-    return type.cast(
-        Proxy.newProxyInstance(Scene.class.getClassLoader(), new Class<?>[] {type}, calls));
   }
 }

@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.fence.jdbc.internal.claims.HolderEviction;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;
@@ -14,7 +15,9 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -134,6 +137,61 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
       }
       fence.claim(Scene.claim(6));
       assertThatThrownBy(holder::commit).isInstanceOf(SQLException.class);
+    }
+  }
+
+  /** ProxySQL applies a plain number to its own clients, and passes an expression on. */
+  @Test
+  final void s4_endsTheHolderThroughAProxyThatKeepsAPlainKill() throws Exception {
+    UnaryOperator<String> proxy = sql -> sql.matches("KILL [0-9]+") ? "DO 0" : sql;
+    assertEndsTheHolder(
+        ConnectionAround.rewriting(DataSource.class, database().dataSource(), proxy));
+  }
+
+  @Test
+  final void s4_endsTheHolderThroughASerializablePool() throws Exception {
+    try (HikariDataSource pool = database().pool()) {
+      pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+      assertEndsTheHolder(pool);
+    }
+  }
+
+  private void assertEndsTheHolder(DataSource claims) throws Exception {
+    Scene scene = Scene.claimed(database(), 5);
+    try (Connection holder = scene.openTransactionOfToken5()) {
+      JdbcFence.of(claims, scene.scope(), "ledger").claim(claimOf6(() -> Duration.ofSeconds(20)));
+      assertThatThrownBy(holder::commit).isInstanceOf(SQLException.class);
+    }
+  }
+
+  @Test
+  final void endsNoSessionIfAProxySendsTheSearchToAnotherServer() throws Exception {
+    Scene scene = Scene.claimed(database(), 5);
+    AtomicBoolean hasMoved = new AtomicBoolean();
+    DataSource moving =
+        new DataSourceAround(database().dataSource()) {
+          @Override
+          Connection changed(Connection connection) {
+            AtomicBoolean isMoved = new AtomicBoolean();
+            return ConnectionAround.rewriting(
+                Connection.class,
+                connection,
+                sql -> {
+                  if (sql.equals("START TRANSACTION")) {
+                    isMoved.set(true);
+                    hasMoved.set(true);
+                  }
+                  return isMoved.get() ? sql.replace("@@hostname", "'another'") : sql;
+                });
+          }
+        };
+    JdbcFence fence = JdbcFence.of(moving, scene.scope(), "ledger");
+    try (Connection holder = scene.openTransactionOfToken5()) {
+      while (!hasMoved.get()) {
+        assertThatThrownBy(() -> fence.claim(claimOf6(() -> Duration.ofSeconds(2))))
+            .isInstanceOfAny(givenUp());
+      }
+      holder.commit();
     }
   }
 

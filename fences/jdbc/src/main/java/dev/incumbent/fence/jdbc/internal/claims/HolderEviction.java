@@ -104,10 +104,7 @@ public final class HolderEviction implements Runnable {
         return;
       }
       do {
-        // On another server, the waiting session's id would be that of an unrelated one.
-        if (!(dialect instanceof MysqlFenceDialect) || borrowed.server().equals(attempt.server())) {
-          look(borrowed.connection(), dialect);
-        }
+        look(borrowed.connection(), dialect);
       } while (!stopped.await(dialect.lookAgainMillis(), TimeUnit.MILLISECONDS));
     } catch (SQLException e) {
       giveUp(e);
@@ -142,7 +139,9 @@ public final class HolderEviction implements Runnable {
       if (dialect instanceof MysqlFenceDialect) {
         database.searches.put(stopped, System.nanoTime());
       }
-      var holders = dialect.endHolders(connection, waiting, config.scope(), change.token());
+      var holders =
+          dialect.endHoldersOn(
+              attempt.server(), connection, waiting, config.scope(), change.token());
       isFailing = holders.stream().anyMatch(it -> !it.ended() || reported.contains(it.name()));
       for (BlockingSession holder : holders) {
         trouble = "; it is held by " + holder.name();

@@ -294,6 +294,13 @@ public sealed interface FenceDialect
   Set<BlockingSession> endHolders(Connection connection, int waiting, String scope, long token)
       throws SQLException;
 
+  /** Like {@link #endHolders}, in autocommit mode, for a session that waits on {@code server}. */
+  default Set<BlockingSession> endHoldersOn(
+      String server, Connection connection, int waiting, String scope, long token)
+      throws SQLException {
+    return endHolders(connection, waiting, scope, token);
+  }
+
   /** How long to wait before {@link #endHolders} can return new information. */
   default long lookAgainMillis() {
     return 10;

@@ -543,6 +543,26 @@ public final class MysqlFenceDialect implements FenceDialect {
     return found;
   }
 
+  /**
+   * On another server, the same ids are those of unrelated sessions. Only a transaction keeps a
+   * proxy on one server. After a failure, that transaction is still open.
+   */
+  @Override
+  public Set<BlockingSession> endHoldersOn(
+      String server, Connection connection, int waiting, String scope, long token)
+      throws SQLException {
+    connection.setAutoCommit(false);
+    if (connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE) {
+      // The search would lock the row to read its token, and so queue behind the claim.
+      UnnamedStatements.execute(connection, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
+    }
+    UnnamedStatements.execute(connection, "START TRANSACTION");
+    boolean isSame = identify(connection).primary().equals(server);
+    Set<BlockingSession> found = isSame ? endHolders(connection, waiting, scope, token) : Set.of();
+    connection.setAutoCommit(true);
+    return found;
+  }
+
   private List<Long> holders(Connection connection, int waiting, String scope, long token)
       throws SQLException {
     List<Long> found = new ArrayList<>();
@@ -562,7 +582,8 @@ public final class MysqlFenceDialect implements FenceDialect {
   /** Returns false if there is no such session. */
   private static boolean kill(Connection connection, long session) throws SQLException {
     try {
-      UnnamedStatements.execute(connection, "KILL " + session);
+      // Without "+ 0", ProxySQL would close the client to which it has given that id itself.
+      UnnamedStatements.execute(connection, "KILL " + session + " + 0");
       return true;
     } catch (SQLException e) {
       if (e.getErrorCode() != NO_SUCH_SESSION) {
