@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * <pre>
  * job/NAME        a job of the job table
  * GROUP/shard/N   a shard
- * GROUP/member/N  the slot of a member of a shard group
+ * GROUP/member/N  the slot of a member of a shard group, or in APPLICATION/queue of a queue's worker
  * any name        a lock, while its holder's name ends in #lock; {@link LockNames} has the rest
  * </pre>
  *
@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 public record ElectionKind(String name, boolean isLock) {
   public static final String JOB_PREFIX = "job/";
 
+  private static final String QUEUE = "queue";
   private static final String SHARD = "shard";
   private static final String MEMBER = "member";
   private static final Pattern SHARDED = Pattern.compile("(.+)/(shard|member)/([0-9]+)");
@@ -57,6 +58,16 @@ public record ElectionKind(String name, boolean isLock) {
   /** Returns what the names of the slots of a group's members start with. */
   public static String slotPrefix(String group) {
     return group + "/" + MEMBER + "/";
+  }
+
+  /**
+   * Returns what the names of the slots of an application's queue start with.
+   *
+   * @param application empty if it has no name
+   */
+  public static String queueSlotPrefix(String application) {
+    String name = application.strip().replaceAll("[^\\p{L}\\p{N}._-]", "_");
+    return slotPrefix(name.isEmpty() ? QUEUE : name.replaceFirst("^(.{56}).+", "$1") + "/" + QUEUE);
   }
 
   /** Whether the name is {@code job/NAME}. The locks and shards of a group "job" are not jobs. */

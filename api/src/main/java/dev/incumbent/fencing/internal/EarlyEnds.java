@@ -1,5 +1,7 @@
 package dev.incumbent.fencing.internal;
 
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.AttemptLeadership;
 import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.fencing.GrantId;
 import java.util.Map;
@@ -13,23 +15,24 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Threads: thread-safe.
  */
 public final class EarlyEnds {
-  private static final Map<GrantId, Boolean> WATCHED = new ConcurrentHashMap<>();
+  private static final Map<Object, Boolean> WATCHED = new ConcurrentHashMap<>();
 
   private EarlyEnds() {}
 
-  /** Starts recording for the grant. The caller must call {@link #stopWatching}. */
-  public static void watch(GrantId grant) {
-    WATCHED.put(grant, false);
+  /** Starts recording for the work. The caller must call {@link #stopWatching}. */
+  public static void watch(Leadership work) {
+    WATCHED.put(AttemptLeadership.identityOf(work), false);
   }
 
   /** Records an early end for the writer, and for the leaderships around it on this thread. */
   public static void note(GrantId writer) {
     WATCHED.replace(writer, true);
-    LeadershipFrame.all().forEach(it -> WATCHED.replace(it.leadership().grant(), true));
+    LeadershipFrame.all()
+        .forEach(it -> WATCHED.replace(AttemptLeadership.identityOf(it.leadership()), true));
   }
 
   /** Returns whether an early end was recorded. */
-  public static boolean stopWatching(GrantId grant) {
-    return Boolean.TRUE.equals(WATCHED.remove(grant));
+  public static boolean stopWatching(Leadership work) {
+    return Boolean.TRUE.equals(WATCHED.remove(AttemptLeadership.identityOf(work)));
   }
 }

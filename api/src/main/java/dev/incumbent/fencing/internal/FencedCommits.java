@@ -1,6 +1,7 @@
 package dev.incumbent.fencing.internal;
 
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.AttemptLeadership;
 import dev.incumbent.election.internal.lineage.CommitCallbacks;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +30,7 @@ public final class FencedCommits {
    *     or job, and those that its tasks remember. One can occur twice, in different wrappers
    */
   public static void noteWrite(List<Leadership> checked) {
-    checked.forEach(it -> SecondConnections.noteCommit(it.grant()));
+    checked.forEach(it -> SecondConnections.noteCommit(AttemptLeadership.identityOf(it)));
     CommitCallbacks.noteWrite();
     OBSERVERS.forEach(Runnable::run);
   }

@@ -1,7 +1,6 @@
 package dev.incumbent.fencing.internal;
 
 import dev.incumbent.election.Observation;
-import dev.incumbent.fencing.GrantId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -20,19 +19,23 @@ public final class SecondConnections {
     "org.springframework.jdbc.support.incrementer."
   };
 
-  private static final Map<GrantId, Runnable> WATCHES = new ConcurrentHashMap<>();
+  private static final Map<Object, Runnable> WATCHES = new ConcurrentHashMap<>();
 
   private SecondConnections() {}
 
-  /** Watches until the result is closed. */
-  public static Observation watch(GrantId grant, Runnable onCommit) {
-    WATCHES.put(grant, onCommit);
-    return () -> WATCHES.remove(grant);
+  /**
+   * Watches until the result is closed.
+   *
+   * @param work from {@code AttemptLeadership.identityOf}
+   */
+  public static Observation watch(Object work, Runnable onCommit) {
+    WATCHES.put(work, onCommit);
+    return () -> WATCHES.remove(work);
   }
 
-  /** Records that the calling thread has just committed changed rows under the grant. */
-  public static void noteCommit(GrantId grant) {
-    Runnable onCommit = WATCHES.get(grant);
+  /** Records that the calling thread has just committed changed rows for that work. */
+  public static void noteCommit(Object work) {
+    Runnable onCommit = WATCHES.get(work);
     if (onCommit != null && !isCalledBy(ID_GENERATORS)) {
       onCommit.run();
     }

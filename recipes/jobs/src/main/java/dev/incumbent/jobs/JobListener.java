@@ -10,11 +10,15 @@ public interface JobListener {
    */
   default void scheduled(JobDefinition job) {}
 
+  /** Like {@link #scheduled}, for the handler of a queued job. */
+  default void handled(JobDefinition job) {}
+
   /** This replica no longer has the job. The end of a running attempt can still be reported. */
   default void unscheduled(JobDefinition job) {}
 
   /**
-   * This replica recorded the end of an attempt, or missed instants.
+   * This replica recorded the end of an attempt, or missed instants. A queued job's record has the
+   * number 0.
    *
    * @param error what the job threw on this replica, if anything
    */

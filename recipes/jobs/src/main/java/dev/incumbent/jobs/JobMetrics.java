@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,21 @@ public final class JobMetrics implements MeterBinder, AutoCloseable {
   /** Counter: how often a series of instants was recorded as missed. */
   public static final String MISSES = "incumbent.job.misses";
 
+  /** Gauge: {@link QueueInfo#due}. Like the next four, it is at most 10 s old. */
+  public static final String QUEUE_DUE = "incumbent.queue.due";
+
+  /** Gauge: {@link QueueInfo#running}. */
+  public static final String QUEUE_RUNNING = "incumbent.queue.running";
+
+  /** Gauge: {@link QueueInfo#failed}. */
+  public static final String QUEUE_FAILED = "incumbent.queue.failed";
+
+  /** Gauge, seconds: {@link QueueInfo#oldestDue}. */
+  public static final String QUEUE_OLDEST_DUE = "incumbent.queue.oldest.due";
+
+  /** Gauge: 1 while the queued job is paused. */
+  public static final String QUEUE_PAUSED = "incumbent.queue.paused";
+
   private static final List<RunState> RESULTS =
       List.of(RunState.SUCCEEDED, RunState.RETRYING, RunState.FAILED, RunState.UNKNOWN);
 
@@ -92,7 +108,24 @@ public final class JobMetrics implements MeterBinder, AutoCloseable {
       gauge(RUNNING, null, job, it -> status(it).runningOn().isPresent() ? 1 : 0);
       gauge(FAILED, null, job, it -> status(it).failed() ? 1 : 0);
       gauge(PAUSED, null, job, it -> status(it).paused() ? 1 : 0);
-      // Registered at zero, so that an alert on an increase sees the first event.
+      countRuns(job);
+    }
+
+    @Override
+    public void handled(JobDefinition job) {
+      meters.put(job.name(), new ArrayList<>());
+      Supplier<Optional<QueueInfo>> info =
+          () -> jobs.queued().worker().flatMap(it -> it.findInfo(job.name()));
+      gauge(QUEUE_DUE, null, job, info, QueueInfo::due);
+      gauge(QUEUE_RUNNING, null, job, info, QueueInfo::running);
+      gauge(QUEUE_FAILED, null, job, info, QueueInfo::failed);
+      gauge(QUEUE_OLDEST_DUE, "seconds", job, info, it -> it.oldestDue().toMillis() / 1000.0);
+      gauge(QUEUE_PAUSED, null, job, info, it -> it.paused() ? 1 : 0);
+      countRuns(job);
+    }
+
+    /** Registered at zero, so that an alert on an increase sees the first event. */
+    private void countRuns(JobDefinition job) {
       RESULTS.forEach(state -> keep(job, attempts(job.name(), state)));
       keep(job, misses(job.name()));
     }
@@ -117,11 +150,18 @@ public final class JobMetrics implements MeterBinder, AutoCloseable {
 
     private void gauge(
         String name, @Nullable String unit, JobDefinition job, ToDoubleFunction<JobInfo> value) {
+      gauge(name, unit, job, () -> jobs.findPolled(job.name()), value);
+    }
+
+    private <T> void gauge(
+        String name,
+        @Nullable String unit,
+        JobDefinition job,
+        Supplier<Optional<T>> info,
+        ToDoubleFunction<T> value) {
       keep(
           job,
-          Gauge.builder(
-                  name,
-                  () -> jobs.findPolled(job.name()).map(value::applyAsDouble).orElse(Double.NaN))
+          Gauge.builder(name, () -> info.get().map(value::applyAsDouble).orElse(Double.NaN))
               .tag("name", job.name())
               .baseUnit(unit)
               .register(registry));

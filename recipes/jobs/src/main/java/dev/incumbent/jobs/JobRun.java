@@ -5,6 +5,7 @@ import dev.incumbent.jobs.internal.runner.AttemptState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.List;
 import org.jetbrains.annotations.ApiStatus;
 
 /**
@@ -14,43 +15,65 @@ import org.jetbrains.annotations.ApiStatus;
  */
 public final class JobRun {
   private final AttemptState state;
+  private final AttemptState.Subject subject;
 
-  private JobRun(AttemptState state) {
+  private JobRun(AttemptState state, AttemptState.Subject subject) {
     this.state = state;
+    this.subject = subject;
   }
 
   /** For the scheduler. */
   @ApiStatus.Internal
   public static JobRun of(AttemptState state) {
-    return new JobRun(state);
+    return new JobRun(state, state.subjects().getFirst());
+  }
+
+  /** For frameworks: all runs of this attempt, of which this is the first. */
+  @ApiStatus.Internal
+  public List<JobRun> batch() {
+    return state.subjects().stream().map(it -> new JobRun(state, it)).toList();
   }
 
   /** The job's name. */
   public String job() {
-    return state.record().job();
+    return subject.record().job();
   }
 
-  /** The instant that this run is for. It is the same in every attempt, however late. */
+  /** The key of a queued job's row. Empty for a scheduled job. */
+  public String key() {
+    return subject.key();
+  }
+
+  /** The payload of a queued job's row. Empty if it has none. */
+  public String payload() {
+    return subject.payload();
+  }
+
+  /**
+   * The instant that this run is for, or the time for which it was enqueued. It is the same in
+   * every attempt, however late.
+   */
   public Instant scheduledFor() {
-    return state.record().scheduledFor();
+    return subject.record().scheduledFor();
   }
 
   /** Counts from 1, including attempts that were interrupted. */
   public int attempt() {
-    return state.record().attempts();
+    return subject.record().attempts();
   }
 
   /** Whether the run was requested with {@link Jobs#runNow} instead of scheduled. */
   public boolean isManual() {
-    return state.record().isManual();
+    return subject.record().isManual();
   }
 
   /**
    * A key for outside systems that is the same in every attempt and every run for this instant, so
-   * also when you make up for a failed one. {@link Jobs#runNow(String)} gets a key of its own.
+   * also when you make up for a failed one. {@link Jobs#runNow(String)} gets a key of its own, and
+   * so does each run of a queued job.
    */
   public String idempotencyKey() {
-    return state.idempotencyKey();
+    return subject.idempotencyKey();
   }
 
   /** The leadership of this attempt, which has its fencing token. */
@@ -80,7 +103,8 @@ public final class JobRun {
 
   /**
    * Writes the completion record in the transaction of {@code connection}. Only a job that was
-   * scheduled with {@link Jobs#scheduleWithOwnTransaction} calls this.
+   * added with {@link Jobs#scheduleWithOwnTransaction} or {@link Jobs#handleWithOwnTransaction}
+   * calls this.
    *
    * @param connection from the jobs' fenced data source, and not in autocommit mode
    * @throws dev.incumbent.error.IncumbentException if this attempt may no longer complete. Roll the
@@ -90,12 +114,14 @@ public final class JobRun {
     state.complete(connection);
   }
 
-  AttemptState state() {
+  /** For the scheduler. */
+  @ApiStatus.Internal
+  public AttemptState state() {
     return state;
   }
 
   @Override
   public String toString() {
-    return state.toString();
+    return subject.toString();
   }
 }

@@ -1,6 +1,9 @@
 package dev.incumbent.jobs;
 
-/** The code of a job. Each attempt runs on a new thread, which has the run's leadership. */
+/**
+ * The code of a job. Its thread has the run's leadership. Each attempt of a scheduled job has a new
+ * thread, and queued ones share a pool.
+ */
 @FunctionalInterface
 public interface JobTask {
   /**

@@ -10,6 +10,7 @@ import dev.incumbent.jobs.internal.schedule.Runs;
 import dev.incumbent.jobs.internal.schedule.ScheduleChanges;
 import dev.incumbent.jobs.internal.schedule.ScheduleChanges.Change;
 import dev.incumbent.jobs.internal.table.JobTable;
+import dev.incumbent.jobs.internal.table.TableSetup;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -35,7 +36,8 @@ class JobCodecTest {
   @BeforeEach
   void createTable() throws SQLException {
     connection = new org.h2.Driver().connect("jdbc:h2:mem:", new Properties());
-    table.create(connection);
+    new TableSetup(table, JobTable.NAME, List.of(table.ddl()), "")
+        .createIfMissing(connection, true);
   }
 
   @AfterEach

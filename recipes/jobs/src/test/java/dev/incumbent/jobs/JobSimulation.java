@@ -9,6 +9,7 @@ import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.JobRow;
 import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.jobs.internal.table.JobTable.Reading;
+import dev.incumbent.jobs.internal.table.TableSetup;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -166,7 +167,8 @@ final class JobSimulation {
   }
 
   Coverage run() throws SQLException {
-    table.create(connection);
+    new TableSetup(table, JobTable.NAME, List.of(table.ddl()), "")
+        .createIfMissing(connection, true);
     invariants.deploying(newest, time);
     for (int i = 0; i < replicas.length; i++) {
       replicas[i] = new SimulatedReplica(this, i, newest);

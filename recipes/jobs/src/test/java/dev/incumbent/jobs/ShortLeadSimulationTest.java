@@ -3,6 +3,8 @@ package dev.incumbent.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.jobs.internal.table.JobTable;
+import dev.incumbent.jobs.internal.table.TableSetup;
 import java.lang.reflect.Method;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -121,7 +123,8 @@ class ShortLeadSimulationTest {
       world.maxElectedAhead = maxElectedAhead;
       world.observesExpiry = true;
       world.standbyDelay = () -> world.lease.plusSeconds(3);
-      world.table.create(world.connection);
+      new TableSetup(world.table, JobTable.NAME, List.of(world.table.ddl()), "")
+          .createIfMissing(world.connection, true);
       world.invariants.deploying(job, world.time);
       List<SimulatedReplica> replicas = new ArrayList<>();
       for (int slot = 0; slot < 2 + seed % 2; slot++) {

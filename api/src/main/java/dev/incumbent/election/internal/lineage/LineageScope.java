@@ -1,6 +1,7 @@
 package dev.incumbent.election.internal.lineage;
 
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.AttemptLeadership;
 import dev.incumbent.election.internal.lineage.RememberedLeadership.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,7 +138,7 @@ final class LineageScope implements Lineage.Scope {
     }
     LineageScope owner = stack().filter(it -> it.has(work)).reduce(this, (_, further) -> further);
     for (Leadership known : owner.inherited) {
-      if (known.grant().equals(work.grant())) {
+      if (AttemptLeadership.identityOf(known).equals(AttemptLeadership.identityOf(work))) {
         return known;
       }
     }

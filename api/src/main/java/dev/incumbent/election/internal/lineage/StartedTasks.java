@@ -111,7 +111,8 @@ public final class StartedTasks {
     notifyAll();
   }
 
-  String rejected() {
+  /** Reports the rejection of a task, and returns an explanation. */
+  public String rejected() {
     return onRejected.get();
   }
 
@@ -132,8 +133,17 @@ public final class StartedTasks {
    * @param nanosLeft how much longer to wait; asked repeatedly
    */
   public void await(LongSupplier nanosLeft) {
+    await(this::isBusy, nanosLeft);
+  }
+
+  /** Like {@link #await}, but only for the commits. */
+  public void awaitCommits(LongSupplier nanosLeft) {
+    await(this::hasCommits, nanosLeft);
+  }
+
+  private void await(BooleanSupplier isBusy, LongSupplier nanosLeft) {
     boolean wasInterrupted = false;
-    while (isBusy() && nanosLeft.getAsLong() > 0) {
+    while (isBusy.getAsBoolean() && nanosLeft.getAsLong() > 0) {
       try {
         pause(Math.min(nanosLeft.getAsLong(), POLL_NANOS));
       } catch (InterruptedException _) {

@@ -1,5 +1,7 @@
 package dev.incumbent.jobs.internal;
 
+import java.time.Duration;
+
 /**
  * What an application's startup or shutdown keeps a job from starting (J-8). The last prevails.
  *
@@ -13,6 +15,9 @@ public enum JobHold {
   /** The application is closing, but has requested the job itself. */
   EXCEPT_REQUEST,
   CLOSING;
+
+  /** After this long, {@link #STARTING} no longer holds a job back. */
+  public static final Duration MAX_STARTING = Duration.ofMinutes(5);
 
   /** A leader checks this too, because it may have been elected earlier, or for a request. */
   public boolean isClosed(boolean answersRequest) {

@@ -10,12 +10,14 @@ import dev.incumbent.jobs.internal.table.JobTableAccess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 
 /**
  * What all jobs of one {@link Jobs} share. {@link Jobs.Builder} describes the values.
  *
  * @param admitted the jobs that this replica has had in service, and so keeps whatever application
  *     the table names later (J-9)
+ * @param runSlots one permit for each attempt that may start, scheduled or queued
  */
 public record JobSettings(
     Coordinator coordinator,
@@ -28,6 +30,7 @@ public record JobSettings(
     Set<String> admitted,
     Duration pollInterval,
     int maxConcurrentRuns,
+    Semaphore runSlots,
     int maxElectedAhead,
     int historySize,
     Duration shutdownTimeout,

@@ -63,6 +63,11 @@ public final class TestJobSchema implements AutoCloseable {
       public void scheduled(JobDefinition job) {
         exists = true;
       }
+
+      @Override
+      public void handled(JobDefinition job) {
+        exists = true;
+      }
     };
   }
 

@@ -75,7 +75,7 @@ public final class JobDispatcher {
   private static final int MAX_ERROR_DELAY_SECONDS = 16;
 
   /** Startup code that waits for a scheduled run would otherwise hang. */
-  private static final Duration MAX_STARTUP_HOLD = Duration.ofMinutes(5);
+  private static final Duration MAX_STARTUP_HOLD = JobHold.MAX_STARTING;
 
   /** The replica. No method blocks. */
   public interface Host {

@@ -128,7 +128,7 @@ public final class JobScheduler implements JobDispatcher.Host {
 
   public JobScheduler(JobSettings settings) {
     this.settings = settings;
-    slots = new RunSlots(settings.maxConcurrentRuns(), load);
+    slots = new RunSlots(settings.runSlots(), load);
     dispatcher =
         new JobDispatcher(
             this,

@@ -12,8 +12,8 @@ final class RunSlots {
   private final JobLoad load;
   private volatile long releasedNanos = System.nanoTime();
 
-  RunSlots(int maxConcurrentRuns, JobLoad load) {
-    slots = new Semaphore(maxConcurrentRuns, true);
+  RunSlots(Semaphore slots, JobLoad load) {
+    this.slots = slots;
     this.load = load;
   }
 

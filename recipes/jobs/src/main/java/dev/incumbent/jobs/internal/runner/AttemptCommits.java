@@ -3,6 +3,7 @@ package dev.incumbent.jobs.internal.runner;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.StopSignal.Cause;
+import dev.incumbent.election.internal.AttemptLeadership;
 import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.fencing.internal.EarlyEnds;
 import dev.incumbent.fencing.internal.SecondConnections;
@@ -17,7 +18,7 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Threads: the leader's.
  */
-final class AttemptCommits implements AutoCloseable {
+public final class AttemptCommits implements AutoCloseable {
   /** As long as the release of a leadership waits for its tasks. */
   private static final Duration TASK_WAIT = Duration.ofSeconds(5);
 
@@ -29,12 +30,13 @@ final class AttemptCommits implements AutoCloseable {
    * @param leadership the granted one, so that reading its signal does not count for the job
    * @param transactional if false, the job's commits are expected, and are not watched
    */
-  AttemptCommits(Leadership leadership, boolean transactional) {
+  public AttemptCommits(Leadership leadership, boolean transactional) {
     this.leadership = leadership;
-    EarlyEnds.watch(leadership.grant());
+    EarlyEnds.watch(leadership);
     watch =
         transactional
-            ? SecondConnections.watch(leadership.grant(), () -> hasCommitted = true)
+            ? SecondConnections.watch(
+                AttemptLeadership.identityOf(leadership), () -> hasCommitted = true)
             : () -> {};
   }
 
@@ -42,7 +44,7 @@ final class AttemptCommits implements AutoCloseable {
    * Waits for the tasks that the attempt has left running, because the release would let them
    * commit after the decision. Returns false if some remain.
    */
-  private boolean awaitTasks(BooleanSupplier mayWait) {
+  public boolean awaitTasks(BooleanSupplier mayWait) {
     if (!(ForwardingLeadership.unwrap(leadership) instanceof FencedLeadership own)) {
       return true;
     }
@@ -68,9 +70,9 @@ final class AttemptCommits implements AutoCloseable {
    *
    * @param isDecisive whether a separate commit would prevent a repeat
    */
-  Commits find(boolean isDecisive, BooleanSupplier mayWait) {
+  public Commits find(boolean isDecisive, BooleanSupplier mayWait) {
     boolean isSettled = !isDecisive || awaitTasks(mayWait);
-    if (EarlyEnds.stopWatching(leadership.grant())) {
+    if (EarlyEnds.stopWatching(leadership)) {
       return Commits.EARLY_END;
     } else if (!isDecisive || isLost()) {
       return Commits.NONE;
@@ -81,6 +83,6 @@ final class AttemptCommits implements AutoCloseable {
   @Override
   public void close() {
     watch.close();
-    var _ = EarlyEnds.stopWatching(leadership.grant());
+    var _ = EarlyEnds.stopWatching(leadership);
   }
 }

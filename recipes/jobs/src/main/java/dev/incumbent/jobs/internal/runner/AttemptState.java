@@ -12,10 +12,10 @@ import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.schedule.Runs;
-import dev.incumbent.jobs.internal.table.JobTableAccess;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
@@ -26,10 +26,24 @@ import java.util.function.BooleanSupplier;
  * <p>Threads: safe for use by any thread.
  */
 public final class AttemptState {
+  /** What a {@code JobRun} is for. A scheduled one has neither key nor payload. */
+  public record Subject(RunRecord record, String idempotencyKey, String key, String payload) {
+    @Override
+    public String toString() {
+      return "attempt " + record.attempts() + " of " + idempotencyKey;
+    }
+  }
+
+  /** Records the success in the job's transaction. */
+  public interface Completion {
+    /** Returns false if the attempt may no longer complete. */
+    boolean write(Connection connection, RunRecord succeeded) throws SQLException;
+  }
+
+  private final List<Subject> subjects;
   private final RunRecord record;
   private final WatchedLeadership leadership;
-  private final boolean hasOwnKey;
-  private final JobTableAccess access;
+  private final Completion writer;
   private final BooleanSupplier shuttingDown;
   private final long startNanos = System.nanoTime();
   private volatile boolean cancelled;
@@ -37,26 +51,27 @@ public final class AttemptState {
   private volatile Optional<RunRecord> completion = Optional.empty();
   private volatile Optional<RunRecord> committed = Optional.empty();
 
-  AttemptState(
-      RunRecord record,
-      boolean hasOwnKey,
+  /**
+   * @param subjects one, except in a batch
+   */
+  public AttemptState(
+      List<Subject> subjects,
       Leadership leadership,
-      JobTableAccess access,
+      Completion writer,
       BooleanSupplier shuttingDown) {
-    this.record = record;
-    this.hasOwnKey = hasOwnKey;
+    this.subjects = subjects;
+    this.record = subjects.getFirst().record();
     this.leadership = new WatchedLeadership(leadership);
-    this.access = access;
+    this.writer = writer;
     this.shuttingDown = shuttingDown;
+  }
+
+  public List<Subject> subjects() {
+    return subjects;
   }
 
   public Leadership leadership() {
     return leadership;
-  }
-
-  public String idempotencyKey() {
-    String key = record.job() + "@" + record.scheduledFor();
-    return hasOwnKey ? key + "#" + record.number() : key;
   }
 
   public void throwIfStopping() throws InterruptedException {
@@ -95,7 +110,7 @@ public final class AttemptState {
           Failure.of(
               FailureCode.LEADERSHIP_LOST,
               "Attempt %s of %s was cancelled or has ended. Roll its transaction back."
-                  .formatted(record.attempts(), idempotencyKey())));
+                  .formatted(record.attempts(), subjects.getFirst().idempotencyKey())));
     }
   }
 
@@ -111,8 +126,7 @@ public final class AttemptState {
     Callable<Boolean> write =
         () ->
             LeadershipScope.keepingLock(
-                isOwn ? caller : null,
-                () -> access.table(connection).complete(connection, record, succeeded));
+                isOwn ? caller : null, () -> writer.write(connection, succeeded));
     try {
       return CurrentLeadership.call(leadership, () -> FencedDataSource.withFence(write));
     } catch (SQLException | RuntimeException e) {
@@ -122,7 +136,7 @@ public final class AttemptState {
     }
   }
 
-  boolean hasWrittenCompletion() {
+  public boolean hasWrittenCompletion() {
     return completion.isPresent();
   }
 
@@ -132,7 +146,7 @@ public final class AttemptState {
   }
 
   /** The run's row, if it is known to be complete without reading it. */
-  Optional<RunRecord> findCommitted() {
+  public Optional<RunRecord> findCommitted() {
     return committed;
   }
 
@@ -155,6 +169,6 @@ public final class AttemptState {
 
   @Override
   public String toString() {
-    return "attempt " + record.attempts() + " of " + idempotencyKey();
+    return subjects.getFirst().toString();
   }
 }

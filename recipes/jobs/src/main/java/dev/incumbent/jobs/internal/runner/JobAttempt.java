@@ -7,40 +7,53 @@ import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.JobTask;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.JobSettings;
+import dev.incumbent.jobs.internal.schedule.JobOptions;
+import dev.incumbent.jobs.internal.schedule.RepeatRule.End;
 import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.threads.internal.ThreadStarts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a job's code on its own thread, so that the leader can give up on code that hangs. A thread
- * that is left behind has a leadership that has ended, and the fence rejects its writes (J-2). Its
- * connections are closed, so that it keeps no locks.
+ * Runs a job's code so that another thread can give it up if it hangs. A thread that is left behind
+ * has a leadership that has ended, and the fence rejects its writes (J-2). Its connections are
+ * closed, so that it keeps no locks.
  */
-final class JobAttempt {
+public final class JobAttempt {
 
   /** A database that does not answer must not delay the result. Closing continues afterwards. */
   private static final Duration ABORT_WAIT = Duration.ofSeconds(1);
 
   private static final long START_RETRY_MILLIS = 200;
 
-  enum Ending {
+  private static final ScheduledExecutorService TIMER =
+      Daemon.timer(work -> Daemon.isolated("incumbent-job-timeouts", work));
+
+  public enum Ending {
     RETURNED,
     /** The code returned after it had learned that it must stop. */
     RETURNED_EARLY,
     THREW,
     TIMED_OUT,
     /** By a shutdown, a cancellation or the end of the leadership. */
-    STOPPED
+    STOPPED;
+
+    boolean isGivenUp() {
+      return this == TIMED_OUT || this == STOPPED;
+    }
   }
 
   private final AttemptState run;
-  private final Thread thread;
+  private final JobTask task;
+  private final @Nullable ClassLoader classLoader;
   private final CompletableFuture<Ending> ending = new CompletableFuture<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable Throwable error;
@@ -50,13 +63,39 @@ final class JobAttempt {
 
   private volatile boolean hasStoppedAtSignal;
 
-  JobAttempt(AttemptState run, JobTask task, @Nullable ClassLoader classLoader) {
+  /** The thread that is in the code. Guarded by this, so that no interrupt hits its next work. */
+  private @Nullable Thread thread;
+
+  public JobAttempt(AttemptState run, JobTask task, @Nullable ClassLoader classLoader) {
     this.run = run;
-    thread = Daemon.thread("incumbent-job-" + run.record().job(), () -> execute(task));
-    thread.setContextClassLoader(classLoader);
+    this.task = task;
+    this.classLoader = classLoader;
   }
 
-  private void execute(JobTask task) {
+  private void occupyThread() {
+    Thread.currentThread().setContextClassLoader(classLoader);
+    setThread(Thread.currentThread());
+    try {
+      execute();
+    } finally {
+      setThread(null);
+      var _ = Thread.interrupted();
+    }
+  }
+
+  private synchronized void setThread(@Nullable Thread value) {
+    thread = value;
+    notifyAll();
+  }
+
+  private synchronized void awaitExit() throws InterruptedException {
+    long endNanos = System.nanoTime() + JobSettings.CANCEL_GRACE.toNanos();
+    while (thread != null && endNanos - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+    }
+  }
+
+  private void execute() {
     // After a shortage of threads, this one can start late, and before the signal's callback.
     if (run.peekSignal().cause().filter(JobAttempt::endsAttempt).isPresent()
         || ending.isDone()
@@ -93,8 +132,7 @@ final class JobAttempt {
     }
   }
 
-  /** Starts the code, and waits until it ends or has to be cancelled. */
-  Ending run(Optional<Duration> timeout) throws InterruptedException {
+  private void followSignal() {
     var _ =
         run.peekSignal()
             .asStage()
@@ -103,9 +141,48 @@ final class JobAttempt {
                 end(Ending.STOPPED);
               }
             });
+  }
+
+  /**
+   * Runs the code on the calling thread, which then passes on the ending. If the code has to be
+   * cancelled, a new thread does both that and the rest.
+   */
+  public void runHere(Optional<Duration> timeout, Consumer<Ending> then) {
+    followSignal();
+    LeaderConnections connections = LeaderConnections.trackAll(run.leadership());
+    Optional<Future<?>> timer =
+        timeout.map(it ->
+            TIMER.schedule(() -> end(Ending.TIMED_OUT), it.toMillis(), TimeUnit.MILLISECONDS));
+    Runnable cancel =
+        () -> {
+          try {
+            giveUp(connections);
+          } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+          } finally {
+            then.accept(ending.join());
+          }
+        };
+    var _ =
+        ending.thenAccept(how -> {
+          timer.ifPresent(it -> it.cancel(false));
+          if (how.isGivenUp()) {
+            Daemon.start("incumbent-job-cancel-" + run.record().job(), cancel);
+          }
+        });
+    occupyThread();
+    if (!ending.join().isGivenUp()) {
+      then.accept(ending.join());
+    }
+  }
+
+  /** Starts the code on a new thread, and waits until it ends or has to be cancelled. */
+  Ending run(Optional<Duration> timeout) throws InterruptedException {
+    followSignal();
+    Thread own = Daemon.thread("incumbent-job-" + run.record().job(), this::occupyThread);
     LeaderConnections connections = LeaderConnections.track(run.leadership());
     long endNanos = System.nanoTime() + timeout.map(Duration::toNanos).orElse(Long.MAX_VALUE);
-    while (!ThreadStarts.tries(thread::start) && endNanos - System.nanoTime() > 0) {
+    while (!ThreadStarts.tries(own::start) && endNanos - System.nanoTime() > 0) {
       // A shortage of threads delays the attempt instead of failing it.
       if (ended.await(START_RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
         break;
@@ -115,10 +192,10 @@ final class JobAttempt {
       end(Ending.TIMED_OUT);
     }
     Ending how = ending.join();
-    if (how == Ending.TIMED_OUT || how == Ending.STOPPED) {
+    if (how.isGivenUp()) {
       giveUp(connections);
     } else {
-      thread.join(JobSettings.CANCEL_GRACE.toMillis());
+      awaitExit();
     }
     return how;
   }
@@ -126,10 +203,12 @@ final class JobAttempt {
   /** An interrupt does not end a statement. The code can still clean up during the grace period. */
   private void giveUp(LeaderConnections connections) throws InterruptedException {
     run.cancel();
-    thread.interrupt();
+    synchronized (this) {
+      Optional.ofNullable(thread).ifPresent(Thread::interrupt);
+    }
     Thread _ = inBackground(connections::cancelStatements);
     try {
-      thread.join(JobSettings.CANCEL_GRACE.toMillis());
+      awaitExit();
     } finally {
       inBackground(connections::abort).join(ABORT_WAIT.toMillis());
     }
@@ -143,7 +222,7 @@ final class JobAttempt {
     return background;
   }
 
-  void stop() {
+  public void stop() {
     end(Ending.STOPPED);
   }
 
@@ -154,20 +233,47 @@ final class JobAttempt {
     return !isStartDecided.getAndSet(true);
   }
 
-  /** Whether the code has ended because it read its stop signal. */
-  boolean hasStoppedAtSignal() {
-    return hasStoppedAtSignal;
+  /** Why an attempt has not succeeded, if it has not. */
+  public record Cause(End end, String why) {}
+
+  /** Call it once, after the ending. */
+  public Cause explain(RemoteWorker worker, JobOptions options, boolean shuttingDown) {
+    String runner = run.record().runner();
+    Ending how = ending.join();
+    if (how != Ending.TIMED_OUT && worker.findDeclined().orElseGet(this::preventStart)) {
+      return new Cause(End.NOT_STARTED, "The attempt on " + runner + " did not start.");
+    }
+    End stop =
+        worker.findStoppedAtSignal().orElse(hasStoppedAtSignal)
+            ? End.STOPPED_AT_SIGNAL
+            : End.CUT_SHORT;
+    return switch (how) {
+      case RETURNED ->
+          new Cause(End.FAILED, "The job returned, but its transaction did not commit.");
+      case THREW ->
+          new Cause(
+              RemoteWorker.isInterruption(error) ? stop : End.FAILED, JobReporter.describe(error));
+      case TIMED_OUT -> {
+        Duration timeout = options.timeout().orElseThrow();
+        yield new Cause(End.TIMED_OUT, "The attempt exceeded its timeout of " + timeout + ".");
+      }
+      case STOPPED, RETURNED_EARLY -> {
+        String by = shuttingDown ? "a shutdown" : "the end of its leadership";
+        String why = "The attempt on " + runner + " was stopped by " + by + ".";
+        yield new Cause(stop, worker.findLoss().orElse(why));
+      }
+    };
   }
 
   boolean isOf(RunRecord stored) {
     return stored.number() == run.record().number() && stored.token() == run.record().token();
   }
 
-  boolean isAlive() {
-    return thread.isAlive();
+  public synchronized boolean isAlive() {
+    return thread != null;
   }
 
-  @Nullable Throwable error() {
+  public @Nullable Throwable error() {
     return error;
   }
 }

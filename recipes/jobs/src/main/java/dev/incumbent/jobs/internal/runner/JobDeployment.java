@@ -173,12 +173,17 @@ public final class JobDeployment {
     throw conflict;
   }
 
+  /** The refusal of J-9. */
+  public static IllegalStateException belongsToAnother(String job, String other, String own) {
+    return new IllegalStateException(
+        "Job '%s' belongs to application '%s', so application '%s' would take some of its runs. Give this job another name, and first stop all replicas that run it under this one. If the application was renamed or the job has moved, set incumbent.jobs.takes-over-from=%2$s (Jobs.Builder.takesOverFrom, or the agent's --takes-over-from)."
+            .formatted(job, other, own));
+  }
+
   private void requireUsable(Reading reading) {
     Optional<String> other = findOtherApplication(reading);
     if (other.isPresent()) {
-      throw new IllegalStateException(
-          "Job '%s' belongs to application '%s', so application '%s' would take some of its runs. Give this job another name, and first stop all replicas that run it under this one. If the application was renamed or the job has moved, set incumbent.jobs.takes-over-from=%2$s (Jobs.Builder.takesOverFrom, or the agent's --takes-over-from)."
-              .formatted(name, other.get(), settings.application()));
+      throw belongsToAnother(name, other.get(), settings.application());
     }
     String stored = reading.row(name).map(JobRow::schedule).orElse("");
     if (plan.job().options().takesStoredZone()

@@ -2,6 +2,7 @@ package dev.incumbent.jobs.internal.runner;
 
 import dev.incumbent.jobs.JobListener;
 import dev.incumbent.jobs.RunRecord;
+import dev.incumbent.jobs.RunState;
 import dev.incumbent.jobs.internal.JobSettings;
 import dev.incumbent.jobs.internal.ShutdownSafeLog;
 import dev.incumbent.jobs.internal.schedule.JobPlan;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: {@link #noteFullSlots} on the polling thread, the rest on the leader's.
  */
 public final class JobReporter {
+  public static final String LEFT_BEHIND =
+      "The thread of %s ignores its interrupt and is left behind. The fence rejects its writes.";
+
   private final JobPlan plan;
   private final JobSettings settings;
   private final JobListener listener;
@@ -60,11 +64,7 @@ public final class JobReporter {
   }
 
   void leftBehind(AttemptState run) {
-    log.log(
-        Level.WARNING,
-        "The thread of %s ignores its interrupt and is left behind. The fence rejects its writes."
-            .formatted(run),
-        null);
+    log.log(Level.WARNING, LEFT_BEHIND.formatted(run), null);
   }
 
   /**
@@ -82,7 +82,29 @@ public final class JobReporter {
 
   /** Reports a result that the table has. */
   void report(RunRecord run, @Nullable Throwable error) {
-    String which = "Job '%s' for %s".formatted(plan.job().name(), run.scheduledFor());
+    if (run.state() == RunState.MISSED) {
+      log.log(Level.WARNING, describeMissed(run), null);
+    } else {
+      log(log, "Job '" + run.job() + "'", run, plan.repeats(), command(run), error);
+    }
+    reported = Optional.of(run);
+    listener.recorded(run, error);
+  }
+
+  /**
+   * Logs how an attempt has ended.
+   *
+   * @param job starts the sentence
+   * @param command how an operator repeats the run
+   */
+  public static void log(
+      ShutdownSafeLog log,
+      String job,
+      RunRecord run,
+      RepeatRule rule,
+      String command,
+      @Nullable Throwable error) {
+    String which = job + " for " + run.scheduledFor();
     switch (run.state()) {
       case SUCCEEDED ->
           log.log(
@@ -100,26 +122,19 @@ public final class JobReporter {
         if (run.isCancelled()) {
           log.log(Level.WARNING, which + " was cancelled, and its attempt has ended.", null);
         } else {
-          RepeatRule rule = plan.repeats();
           boolean isDefault =
               rule.maxAttempts().isEmpty() && rule.maxFailures() == 1 && !run.isManual();
           String remedy = isDefault ? " (if the job is safe to repeat, set its maxAttempts)" : "";
           log.log(
               Level.ERROR,
-              which + " failed and is not retried: " + run.detail() + remedy + command(run),
+              which + " failed and is not retried: " + run.detail() + remedy + command,
               error);
         }
       }
       case UNKNOWN ->
-          log.log(
-              Level.ERROR,
-              which + " has an unknown outcome: " + run.detail() + command(run),
-              error);
-      case MISSED -> log.log(Level.WARNING, describeMissed(run), null);
-      case RUNNING -> throw new IllegalArgumentException("The run has not ended.");
+          log.log(Level.ERROR, which + " has an unknown outcome: " + run.detail() + command, error);
+      case MISSED, RUNNING -> throw new IllegalArgumentException("No attempt has ended.");
     }
-    reported = Optional.of(run);
-    listener.recorded(run, error);
   }
 
   private static String command(RunRecord run) {

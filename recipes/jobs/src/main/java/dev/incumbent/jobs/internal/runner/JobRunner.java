@@ -17,6 +17,7 @@ import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.jobs.UnknownOutcome;
 import dev.incumbent.jobs.internal.JobSettings;
+import dev.incumbent.jobs.internal.runner.JobAttempt.Cause;
 import dev.incumbent.jobs.internal.runner.JobAttempt.Ending;
 import dev.incumbent.jobs.internal.schedule.JobPlan;
 import dev.incumbent.jobs.internal.schedule.RepeatRule.Commits;
@@ -97,11 +98,7 @@ public final class JobRunner {
       JobSettings settings,
       JobListener listener,
       @Nullable JobRunner earlier) {
-    if (transactional && job.options().repeats().onUnknownOutcome() == UnknownOutcome.SKIP) {
-      throw new IllegalArgumentException(
-          "Job '%s' is transactional, so its outcome is never unknown. Remove onUnknownOutcome(SKIP)."
-              .formatted(job.name()));
-    }
+    requireConsistent(job);
     classLoader =
         earlier == null ? Thread.currentThread().getContextClassLoader() : earlier.classLoader;
     hung = earlier == null ? new CopyOnWriteArrayList<>() : earlier.hung;
@@ -118,6 +115,20 @@ public final class JobRunner {
     this.results = new JobResultWriter(job.name(), settings, worker);
     this.campaign = campaign(job, transactional, settings).build();
     this.campaignIfVacant = campaign(job, transactional, settings).onlyIfVacant().build();
+  }
+
+  /**
+   * Rejects options that contradict each other.
+   *
+   * @param job the runner's copy, which knows whether it is transactional
+   */
+  public static void requireConsistent(JobDefinition job) {
+    if (job.options().repeats().transactional()
+        && job.options().repeats().onUnknownOutcome() == UnknownOutcome.SKIP) {
+      throw new IllegalArgumentException(
+          "Job '%s' is transactional, so its outcome is never unknown. Remove onUnknownOutcome(SKIP)."
+              .formatted(job.name()));
+    }
   }
 
   /** A runner of the same code for another definition. */
@@ -264,9 +275,7 @@ public final class JobRunner {
       }
       for (RunRecord run : written.get()) {
         if (run.state() == RunState.RUNNING) {
-          attempt(
-              new AttemptState(
-                  run, hasOwnKey(run), leadership, settings.access(), () -> shuttingDown));
+          attempt(stateOf(run, leadership));
           return;
         }
         reporter.report(run, null);
@@ -286,6 +295,16 @@ public final class JobRunner {
       }
       throw e;
     }
+  }
+
+  private AttemptState stateOf(RunRecord run, Leadership leadership) throws SQLException {
+    String key = run.job() + "@" + run.scheduledFor() + (hasOwnKey(run) ? "#" + run.number() : "");
+    return new AttemptState(
+        List.of(new AttemptState.Subject(run, key, "", "")),
+        leadership,
+        (connection, succeeded) ->
+            settings.access().table(connection).complete(connection, run, succeeded),
+        () -> shuttingDown);
   }
 
   /** A request without an instant sees its own time as that. */
@@ -317,7 +336,7 @@ public final class JobRunner {
         hung.add(attempt);
         reporter.leftBehind(run);
       }
-      cause = explain(run.record().runner(), attempt, ending);
+      cause = attempt.explain(worker, plan.job().options(), shuttingDown);
       // A success must not wait for its tasks. Only the table knows whether it has committed.
       mayHaveSucceeded = run.hasWrittenCompletion() && attempt.error() == null;
       found =
@@ -358,32 +377,5 @@ public final class JobRunner {
     return transactional
         && !plan.repeats().asksForRetries()
         && plan.ended(run.record(), run.now(), end, Commits.NONE, "").state() == RunState.RETRYING;
-  }
-
-  /** Why an attempt has not succeeded, if it has not. */
-  private record Cause(End end, String why) {}
-
-  private Cause explain(String runner, JobAttempt attempt, Ending ending) {
-    if (ending != Ending.TIMED_OUT && worker.hasNotStarted(attempt)) {
-      return new Cause(End.NOT_STARTED, "The attempt on " + runner + " did not start.");
-    }
-    End stop = worker.hasStoppedAtSignal(attempt) ? End.STOPPED_AT_SIGNAL : End.CUT_SHORT;
-    return switch (ending) {
-      case RETURNED ->
-          new Cause(End.FAILED, "The job returned, but its transaction did not commit.");
-      case THREW ->
-          new Cause(
-              RemoteWorker.isInterruption(attempt.error()) ? stop : End.FAILED,
-              JobReporter.describe(attempt.error()));
-      case TIMED_OUT -> {
-        Duration timeout = plan.job().options().timeout().orElseThrow();
-        yield new Cause(End.TIMED_OUT, "The attempt exceeded its timeout of " + timeout + ".");
-      }
-      case STOPPED, RETURNED_EARLY -> {
-        String by = shuttingDown ? "a shutdown" : "the end of its leadership";
-        String why = "The attempt on " + runner + " was stopped by " + by + ".";
-        yield new Cause(stop, worker.findLoss().orElse(why));
-      }
-    };
   }
 }

@@ -40,12 +40,12 @@ public record RemoteWorker(Optional<RemoteTask> task) {
   }
 
   /** A worker gets its attempt before the local thread starts, which only waits for it. */
-  boolean hasNotStarted(JobAttempt attempt) {
-    return task.map(RemoteTask::isDeclined).orElseGet(attempt::preventStart);
+  Optional<Boolean> findDeclined() {
+    return task.map(RemoteTask::isDeclined);
   }
 
-  boolean hasStoppedAtSignal(JobAttempt attempt) {
-    return task.map(RemoteTask::hasStoppedAtSignal).orElseGet(attempt::hasStoppedAtSignal);
+  Optional<Boolean> findStoppedAtSignal() {
+    return task.map(RemoteTask::hasStoppedAtSignal);
   }
 
   public static boolean isInterruption(@Nullable Throwable error) {

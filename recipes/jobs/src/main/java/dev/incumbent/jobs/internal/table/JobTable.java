@@ -2,7 +2,6 @@ package dev.incumbent.jobs.internal.table;
 
 import static dev.incumbent.jobs.internal.schedule.JobCodec.MAX_DETAIL;
 
-import dev.incumbent.coordinators.jdbc.internal.OtherSchemas;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.FencedDataSource;
@@ -213,36 +212,17 @@ public final class JobTable {
   }
 
   public String sql(String template) {
-    return template
-        .replace("{table}", schema.map(it -> it + "." + NAME).orElse(NAME))
-        .replace("{now}", clock);
+    return template.replace("{table}", inSchema(NAME)).replace("{now}", clock);
+  }
+
+  public String inSchema(String table) {
+    return schema.map(it -> it + "." + table).orElse(table);
   }
 
   public String ddl() {
     // MySQL's default collation would take "a" and "A" for one job.
     return sql(DDL)
         + (isMysql() ? " ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin" : "");
-  }
-
-  /** An empty table counts as missing, because a migration may have created it in a new schema. */
-  public void requireNoOther(Connection connection, boolean exists) throws SQLException {
-    if (dialect == SqlDialect.POSTGRESQL && schema.isEmpty() && !(exists && hasRow(connection))) {
-      OtherSchemas.requireNone(
-          connection,
-          NAME,
-          "set incumbent.schema, or schema(NAME) on the FencedDataSource's builder");
-    }
-  }
-
-  private static boolean hasRow(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("SELECT 1 FROM " + NAME + " LIMIT 1")) {
-      return rows.next();
-    }
-  }
-
-  public void create(Connection connection) throws SQLException {
-    update(connection, ddl());
   }
 
   /** The poll: one query for all jobs. */
@@ -550,8 +530,8 @@ public final class JobTable {
    * the pool's isolation level. The fence and the row's revision make it safe. The session's level
    * stays as it is, because a pooler may share the session.
    */
-  void lowerIsolation(Connection connection) throws SQLException {
-    if (dialect == SqlDialect.POSTGRESQL) {
+  void lowerIsolation(Connection connection, boolean avoidsGapLocks) throws SQLException {
+    if (dialect == SqlDialect.POSTGRESQL || (avoidsGapLocks && isMysql())) {
       executeUnfenced(connection, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
     } else if (isMysql()
         && connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE) {
@@ -589,7 +569,7 @@ public final class JobTable {
   }
 
   /** The stored form of an error. PostgreSQL rejects NUL, and H2 counts UTF-16 units. */
-  private static String shorten(String detail) {
+  public static String shorten(String detail) {
     String text = StoredErrors.redact(detail.replaceAll("\\p{Cntrl}+", " "));
     if (text.length() <= MAX_DETAIL) {
       return text;

@@ -7,14 +7,13 @@ import dev.incumbent.election.StopSignal;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.jobs.internal.runner.JobAttempt.Ending;
-import dev.incumbent.jobs.internal.table.JobTableAccess;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 
 /** After a shortage of threads, an attempt can get its thread before the stop signal's callback. */
@@ -70,10 +69,9 @@ final class JobAttemptTest {
             "");
     AttemptState run =
         new AttemptState(
-            record,
-            false,
+            List.of(new AttemptState.Subject(record, "key", "", "")),
             leadership,
-            new JobTableAccess(new JdbcDataSource(), Optional.empty(), Optional.empty()),
+            (_, _) -> false,
             () -> false);
     return new JobAttempt(run, _ -> hasRun.set(true), null);
   }

@@ -23,7 +23,8 @@ final class JobRowParserTest {
       new JobPlan(JobDefinition.onRequest("job")).created(0, Instant.ofEpochSecond(100));
 
   JobRowParserTest() throws SQLException {
-    table.create(connection);
+    new TableSetup(table, JobTable.NAME, List.of(table.ddl()), "")
+        .createIfMissing(connection, true);
     table.insertJob(connection, created);
   }
 

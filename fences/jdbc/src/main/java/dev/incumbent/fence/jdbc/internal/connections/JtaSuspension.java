@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * and that of DBCP's managed pool. It does nothing on a thread without a transaction.
  */
 public final class JtaSuspension implements AutoCloseable {
+  private static final int STATUS_MARKED_ROLLBACK = 1;
   private static final @Nullable Method DBCP_MANAGER =
       OptionalMethods.find(
           "org.apache.commons.dbcp2.managed.BasicManagedDataSource", "getTransactionManager");
@@ -44,6 +45,19 @@ public final class JtaSuspension implements AutoCloseable {
                 .flatMap(it -> Stream.ofNullable(OptionalMethods.call(each, it))))
         .findFirst()
         .orElse(null);
+  }
+
+  /**
+   * Whether the calling thread has a transaction, and is not one of its listeners after its end. A
+   * transaction that has timed out counts, because its work must not commit.
+   */
+  public static boolean hasOpenTransaction(DataSource pool) {
+    Object transaction = findTransaction(pool);
+    return transaction != null
+        && !(OptionalMethods.call(transaction, "getStatus") instanceof Integer status
+            && status > STATUS_MARKED_ROLLBACK
+            && StackWalker.getInstance()
+                .walk(all -> all.anyMatch(it -> it.getMethodName().equals("afterCompletion"))));
   }
 
   private static List<Object> managers(DataSource pool) {

@@ -39,18 +39,29 @@ public final class LeaderConnections {
   private static final Map<Leadership, LeaderConnections> TRACKED =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  private final long supervisorId = Thread.currentThread().threadId();
+  private final long supervisorId;
   private final Set<TrackedConnection> open = new HashSet<>();
   private volatile boolean aborted;
 
-  private LeaderConnections() {}
+  private LeaderConnections(long supervisorId) {
+    this.supervisorId = supervisorId;
+  }
 
   /**
    * Tracks the connections that other threads take under {@code leadership} from now on. Those of
    * the calling thread are not affected. A second call for a leadership replaces the first.
    */
   public static LeaderConnections track(Leadership leadership) {
-    LeaderConnections connections = new LeaderConnections();
+    return track(leadership, Thread.currentThread().threadId());
+  }
+
+  /** Like {@link #track(Leadership)}, but including the calling thread. */
+  public static LeaderConnections trackAll(Leadership leadership) {
+    return track(leadership, -1);
+  }
+
+  private static LeaderConnections track(Leadership leadership, long supervisorId) {
+    LeaderConnections connections = new LeaderConnections(supervisorId);
     TRACKED.put(leadership, connections);
     return connections;
   }

@@ -13,6 +13,7 @@ import dev.incumbent.fence.jdbc.internal.GeneratedResultSet;
 import dev.incumbent.fence.jdbc.internal.LoggerNames;
 import dev.incumbent.fence.jdbc.internal.PoolHandle;
 import dev.incumbent.fence.jdbc.internal.ResultSetDelegate;
+import dev.incumbent.fence.jdbc.internal.connections.CommitActions;
 import dev.incumbent.fence.jdbc.internal.connections.JtaEnlistment;
 import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
 import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
@@ -59,6 +60,7 @@ public final class FencedConnection {
   final KeptWarnings warnings = new KeptWarnings();
   final StreamedQuery stream;
   private final SettingStatements settings;
+  private final CommitActions commitActions = new CommitActions();
 
   /** The leadership under which the connection was borrowed. */
   private final @Nullable NestedWriters owner;
@@ -180,6 +182,9 @@ public final class FencedConnection {
     if (first == LocalSettings.class) {
       return method.getName().equals("unwrap") ? settings.current() : true;
     }
+    if (first == CommitActions.class) {
+      return method.getName().equals("unwrap") ? commitActions : true;
+    }
     settings.noteConnectionCall(method.getName(), first);
     transaction.end().noteCall(method.getName(), args != null);
     stream.beforeConnectionCall(method.getName());
@@ -191,7 +196,9 @@ public final class FencedConnection {
       case "isWrapperFor" -> isWrapperFor((Class<?>) Objects.requireNonNull(first));
       case "close", "abort" -> close(method, args);
       case "commit" -> {
+        List<Runnable> actions = commitActions.take();
         transaction.commit(writer());
+        actions.forEach(Runnable::run);
         yield null;
       }
       case "setAutoCommit" -> {
@@ -200,6 +207,7 @@ public final class FencedConnection {
       }
       case "rollback", "releaseSavepoint" -> {
         if (args == null) {
+          var _ = commitActions.take();
           transaction.rollback(writer() != null);
         } else {
           endSavepoint(method, args);

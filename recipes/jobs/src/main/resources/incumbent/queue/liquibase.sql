@@ -1,0 +1,122 @@
+--liquibase formatted sql
+
+--changeset incumbent:queue-1-postgresql dbms:postgresql
+--comment: The table of Incumbent's queued jobs.
+CREATE TABLE IF NOT EXISTS incumbent_queue (
+  job_key        VARCHAR(200) COLLATE "C" NOT NULL,
+  job            VARCHAR(100) COLLATE "C" NOT NULL,
+  aside          BIGINT NOT NULL,
+  run_id         BIGINT NOT NULL,
+  payload        TEXT,
+  scheduled_for  BIGINT NOT NULL,
+  failures       INTEGER NOT NULL,
+  interruptions  INTEGER NOT NULL,
+  state          VARCHAR(16) NOT NULL,
+  detail         VARCHAR(1000),
+  schedule       VARCHAR(400),
+  schedule_since BIGINT NOT NULL,
+  slot           VARCHAR(255) COLLATE "C" NOT NULL,
+  token          BIGINT NOT NULL,
+  claim          BIGINT NOT NULL,
+  changed_at     BIGINT NOT NULL,
+  due            BIGINT,
+  PRIMARY KEY (job_key, job, aside)
+);
+CREATE INDEX IF NOT EXISTS incumbent_queue_due ON incumbent_queue (job, due, job_key) WHERE slot = '-';
+CREATE INDEX IF NOT EXISTS incumbent_queue_slot ON incumbent_queue (slot) WHERE slot > '-';
+
+--changeset incumbent:queue-1-h2 dbms:h2
+--comment: The table of Incumbent's queued jobs.
+CREATE TABLE IF NOT EXISTS incumbent_queue (
+  job_key        VARCHAR_CASESENSITIVE(400) NOT NULL,
+  job            VARCHAR_CASESENSITIVE(100) NOT NULL,
+  aside          BIGINT NOT NULL,
+  run_id         BIGINT NOT NULL,
+  payload        VARCHAR(65536),
+  scheduled_for  BIGINT NOT NULL,
+  failures       INTEGER NOT NULL,
+  interruptions  INTEGER NOT NULL,
+  state          VARCHAR(16) NOT NULL,
+  detail         VARCHAR(1000),
+  schedule       VARCHAR(400),
+  schedule_since BIGINT NOT NULL,
+  slot           VARCHAR_CASESENSITIVE(255) NOT NULL,
+  token          BIGINT NOT NULL,
+  claim          BIGINT NOT NULL,
+  changed_at     BIGINT NOT NULL,
+  due            BIGINT,
+  PRIMARY KEY (job_key, job, aside)
+);
+CREATE INDEX IF NOT EXISTS incumbent_queue_due ON incumbent_queue (slot, job, due, job_key);
+
+--changeset incumbent:queue-1-sqlite dbms:sqlite
+--comment: The table of Incumbent's queued jobs.
+CREATE TABLE IF NOT EXISTS incumbent_queue (
+  job_key        VARCHAR(200) NOT NULL,
+  job            VARCHAR(100) NOT NULL,
+  aside          BIGINT NOT NULL,
+  run_id         BIGINT NOT NULL,
+  payload        TEXT,
+  scheduled_for  BIGINT NOT NULL,
+  failures       INTEGER NOT NULL,
+  interruptions  INTEGER NOT NULL,
+  state          VARCHAR(16) NOT NULL,
+  detail         VARCHAR(1000),
+  schedule       VARCHAR(400),
+  schedule_since BIGINT NOT NULL,
+  slot           VARCHAR(255) NOT NULL,
+  token          BIGINT NOT NULL,
+  claim          BIGINT NOT NULL,
+  changed_at     BIGINT NOT NULL,
+  due            BIGINT,
+  PRIMARY KEY (job_key, job, aside)
+);
+CREATE INDEX IF NOT EXISTS incumbent_queue_due ON incumbent_queue (slot, job, due, job_key);
+
+--changeset incumbent:queue-1-mysql dbms:mysql
+--comment: The table of Incumbent's queued jobs.
+CREATE TABLE IF NOT EXISTS incumbent_queue (
+  job_key        VARCHAR(200) NOT NULL,
+  job            VARCHAR(100) NOT NULL,
+  aside          BIGINT NOT NULL,
+  run_id         BIGINT NOT NULL,
+  payload        MEDIUMTEXT,
+  scheduled_for  BIGINT NOT NULL,
+  failures       INTEGER NOT NULL,
+  interruptions  INTEGER NOT NULL,
+  state          VARCHAR(16) NOT NULL,
+  detail         VARCHAR(1000),
+  schedule       VARCHAR(400),
+  schedule_since BIGINT NOT NULL,
+  slot           VARCHAR(255) NOT NULL,
+  token          BIGINT NOT NULL,
+  claim          BIGINT NOT NULL,
+  changed_at     BIGINT NOT NULL,
+  due            BIGINT,
+  PRIMARY KEY (job_key, job, aside),
+  INDEX incumbent_queue_due (slot, job, due, job_key)
+) ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_0900_bin;
+
+--changeset incumbent:queue-1-mariadb dbms:mariadb
+--comment: The table of Incumbent's queued jobs.
+CREATE TABLE IF NOT EXISTS incumbent_queue (
+  job_key        VARCHAR(200) NOT NULL,
+  job            VARCHAR(100) NOT NULL,
+  aside          BIGINT NOT NULL,
+  run_id         BIGINT NOT NULL,
+  payload        MEDIUMTEXT,
+  scheduled_for  BIGINT NOT NULL,
+  failures       INTEGER NOT NULL,
+  interruptions  INTEGER NOT NULL,
+  state          VARCHAR(16) NOT NULL,
+  detail         VARCHAR(1000),
+  schedule       VARCHAR(400),
+  schedule_since BIGINT NOT NULL,
+  slot           VARCHAR(255) NOT NULL,
+  token          BIGINT NOT NULL,
+  claim          BIGINT NOT NULL,
+  changed_at     BIGINT NOT NULL,
+  due            BIGINT,
+  PRIMARY KEY (job_key, job, aside),
+  INDEX incumbent_queue_due (slot, job, due, job_key)
+) ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin;

@@ -1,0 +1,73 @@
+package dev.incumbent.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.jobs.internal.table.JobTable;
+import dev.incumbent.testing.Await;
+import dev.incumbent.testing.PostgresServer;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("postgresql")
+@Tag("ci")
+class PostgresQueueTest extends ConcurrentQueueContract {
+  private static PostgresServer server;
+
+  @BeforeAll
+  static void startServer() throws Exception {
+    server = PostgresServer.begin();
+  }
+
+  @AfterAll
+  static void stopServer() throws Exception {
+    server.stop();
+  }
+
+  @Override
+  String newDatabase() throws SQLException {
+    String schema = "incumbent_test_" + UUID.randomUUID().toString().replace("-", "");
+    url = server.url();
+    execute("CREATE SCHEMA " + schema);
+    return url + "&currentSchema=" + schema;
+  }
+
+  /** The statements are planned while the table is empty, and its statistics then stay so. */
+  @Test
+  void readsNoWaitingRowsWhateverTheStatisticsSay() throws Exception {
+    HikariDataSource pool = pool(url);
+    Jobs jobs = replica("a", FencedDataSource.of(pool), it -> it.clock(JobTable.clockOf(dialect)));
+    jobs.handleTransactional(PAY, WRITE);
+    execute(
+        "ALTER TABLE incumbent_queue SET (autovacuum_enabled = false); ANALYZE incumbent_queue");
+    runRows(jobs.queue());
+    execute(
+        "INSERT INTO incumbent_queue SELECT 'w' || n, 'pay', 0, n, '', 0, 0, 0, 'none', '', '', 0,"
+            + " '-', 0, 0, 0, 9999999999999 FROM generate_series(1, 20000) n");
+
+    runRows(jobs.queue());
+    var _ = jobs.store().queue().list();
+    jobs.close();
+    pool.close();
+
+    String table = " FROM pg_stat_user_tables WHERE relid = 'incumbent_queue'::regclass";
+    Await.until(() -> column("SELECT n_tup_del" + table).equals(List.of("60")));
+    assertThat(Long.parseLong(column("SELECT seq_tup_read + idx_tup_fetch" + table).getFirst()))
+        .isLessThan(10_000);
+  }
+
+  private void runRows(JobQueue queue) throws SQLException {
+    int before = effects().size();
+    for (int i = 0; i < 30; i++) {
+      queue.enqueueOrReplace("pay", "k" + i, "", LATER);
+      queue.enqueueOrReplace("pay", "k" + i);
+    }
+    Await.until(() -> effects().size() == before + 30);
+  }
+}
