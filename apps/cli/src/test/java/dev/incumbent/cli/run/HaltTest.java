@@ -47,7 +47,7 @@ final class HaltTest {
   @ValueSource(
       strings = {
         "WatchdogChannel.await",
-        "SupervisorLoop.isOverdue",
+        "SupervisorLoop.nanosUntilOverdue",
         "WatchdogCommands.take",
         "WatchdogChannel.send"
       })

@@ -21,4 +21,11 @@ final class LeaderCommandTest {
       EndReason reason, StopSignal.Cause cause, boolean counts) {
     assertThat(LeaderCommand.isLeaseLoss(reason, Optional.of(cause))).isEqualTo(counts);
   }
+
+  @ParameterizedTest
+  @CsvSource({"3600000, 250", "11800, 250", "3200, 100", "300, 20", "-2000, 20"})
+  void readsTheDeadlineMoreOftenAsSigtermApproaches(long untilTermMillis, long pollMillis) {
+    assertThat(LeaderCommand.pollNanos(untilTermMillis * 1_000_000))
+        .isEqualTo(pollMillis * 1_000_000);
+  }
 }
