@@ -83,6 +83,12 @@ final class Commands {
   /** The commands that the lab adds, which the distribution does not include. */
   private static final List<String> LAB = List.of("demo", "simulate", "lab", "faults", "bench");
 
+  /** The global options that take a value. {@code bin/java.sh} skips the same ones. */
+  private static final List<String> VALUED = List.of("--coordinator", "--credential", "--timeout");
+
+  private static final List<String> FLAGS = List.of("--json", "-q", "--quiet");
+  private static final List<String> VERSION = List.of("--version", "-V", "version");
+
   private Commands() {}
 
   /** Explains the arguments that the top level did not recognize, if they start a lab command. */
@@ -107,11 +113,28 @@ final class Commands {
 
   /**
    * The commands that the parser needs for these arguments. Loading all of them takes longer than
-   * most commands run, so only one is loaded if the first argument names it.
+   * most commands run, so only one is loaded if nothing but global options precedes its name.
    */
   static List<Class<?>> neededFor(String... args) {
+    if (args.length == 1 && VERSION.contains(args[0])) {
+      return List.of();
+    }
+    for (int at = 0; at < args.length; at++) {
+      if (VALUED.contains(args[at])) {
+        at++;
+      } else if (!FLAGS.contains(args[at]) && !VALUED.contains(args[at].split("=", 2)[0])) {
+        return named(args[at]);
+      }
+    }
+    return all();
+  }
+
+  private static List<Class<?>> named(String name) {
+    String className = name.replace("-", "") + "Command";
     for (Class<?> command : OWN) {
-      if (args.length > 0 && command.getAnnotation(Command.class).name().equals(args[0])) {
+      // The class's name comes first, because reading an annotation loads all the subcommands.
+      if (command.getSimpleName().equalsIgnoreCase(className)
+          && command.getAnnotation(Command.class).name().equals(name)) {
         return List.of(command);
       }
     }

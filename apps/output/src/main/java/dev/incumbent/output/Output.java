@@ -17,8 +17,10 @@ import java.util.function.UnaryOperator;
  * <p>Thread-safe. Each line is written whole.
  */
 public final class Output {
-  private static final Gson GSON =
-      new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
+  /** A class of its own, so that a command that prints text does not load Gson. */
+  private static final class JsonPrinter {
+    static final Gson GSON = new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
+  }
 
   private final PrintStream out;
   private final PrintStream err;
@@ -50,7 +52,7 @@ public final class Output {
 
   /** Prints a result as text or JSON. Only the supplier of the selected format is called. */
   public void answer(Supplier<String> text, Supplier<JsonObject> object) {
-    println(out, json ? GSON.toJson(object.get()) : text.get());
+    println(out, json ? JsonPrinter.GSON.toJson(object.get()) : text.get());
   }
 
   /** Prints bytes as they are. */
@@ -85,7 +87,7 @@ public final class Output {
     Failure shown =
         new Failure(
             failure.code(), redact(failure.message()), redact(failure.value()), failure.allowed());
-    println(err, json ? GSON.toJson(error(shown)) : "incumbent: " + shown.message());
+    println(err, json ? JsonPrinter.GSON.toJson(error(shown)) : "incumbent: " + shown.message());
   }
 
   /** Removes secrets from a message that becomes part of an answer. */

@@ -63,7 +63,17 @@ class ArchiveClassesTest {
     checkout.environment.put("INCUMBENT_JAVA_OPTIONS", "-Xshare:on -Xlog:class+load");
     Checkout.Run check =
         checkout.runAs(launcher, "server", "--check", "--listen=127.0.0.1:1", "--data=data");
-    assertThat(check.out().lines().filter(line -> line.contains(".cluster.node.Node ")))
+    assertArchived(check, "dev.incumbent.cluster.node.Node");
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String uri = "--coordinator=jdbc:postgresql://127.0.0.1:" + silent.getLocalPort() + "/none";
+      Checkout.Run show = checkout.runAs(launcher, "show", "orders", uri);
+      assertArchived(show, "org.postgresql.core.v3.ConnectionFactoryImpl");
+      assertArchived(show, "picocli.CommandLine$Model$UsageMessageSpec");
+    }
+  }
+
+  private static void assertArchived(Checkout.Run run, String name) {
+    assertThat(run.out().lines().filter(line -> line.contains(" " + name + " ")))
         .singleElement()
         .asString()
         .endsWith("source: shared objects file");

@@ -15,12 +15,16 @@ public final class BenchProcesses {
    */
   static final String QUIET = "-Dincumbent.quiet=true";
 
-  /** From this number of processors, the launcher gives a server the JVM's default options. */
+  /** From this number of processors, the launcher leaves a server's heap and compilers alone. */
   static final int PROCESSORS_FOR_DEFAULTS = 3;
+
+  /** The option that {@code bin/java.sh} gives every server. */
+  static final String TRIM = "-XX:TrimNativeHeapInterval=5000";
 
   /** The options that {@code bin/java.sh} gives a server on fewer processors. */
   static final List<String> FEW_PROCESSORS =
       List.of(
+          TRIM,
           "-Xmn32m",
           "-XX:Tier0InvokeNotifyFreqLog=3",
           "-XX:Tier3InvocationThreshold=20",
@@ -50,6 +54,6 @@ public final class BenchProcesses {
   static List<String> launcherOptions() {
     return Runtime.getRuntime().availableProcessors() < PROCESSORS_FOR_DEFAULTS
         ? FEW_PROCESSORS
-        : List.of();
+        : List.of(TRIM);
   }
 }

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 class BenchProcessesTest {
   @Test
   void givesServersTheSameOptionsAsTheLauncher() throws IOException {
-    assertThat(launcherOptions(BenchProcesses.PROCESSORS_FOR_DEFAULTS)).isEmpty();
+    assertThat(launcherOptions(BenchProcesses.PROCESSORS_FOR_DEFAULTS))
+        .isEqualTo(BenchProcesses.TRIM);
     assertThat(launcherOptions(BenchProcesses.PROCESSORS_FOR_DEFAULTS - 1))
         .isEqualTo(String.join(" ", BenchProcesses.FEW_PROCESSORS));
   }
