@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -18,6 +20,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cli")
 class LauncherTest {
+  private static final String CREATES_CACHE =
+      """
+      for option; do case $option in -XX:AOTCacheOutput=*) : >"${option#*=}" ;; esac; done
+      echo "$@"
+      """;
+
   @TempDir private Path folder;
   private Checkout checkout;
 
@@ -150,6 +158,44 @@ class LauncherTest {
     checkout.run("status");
     assertThat(jar).hasContent("two");
     assertThat(running).hasContent("one");
+  }
+
+  /** Java 25.0.3 would run the cached classes of the old jar. */
+  @ParameterizedTest
+  @ValueSource(strings = {"incumbent.jar", "incumbent-lab.jar"})
+  void ignoresTheAotCacheOnceAJarIsReplacedEvenByAnOlderFile(String name) throws Exception {
+    checkout.javaThat(CREATES_CACHE);
+    checkout.run("status");
+    checkout.settle();
+    assertThat(checkout.run("status").out()).contains("-XX:AOTCache=");
+
+    Path older = Files.setLastModifiedTime(checkout.write("older.jar"), FileTime.fromMillis(0));
+    Path jar = checkout.root.resolve(Checkout.KEPT_JAR).resolveSibling(name);
+    Files.move(older, jar, StandardCopyOption.REPLACE_EXISTING);
+
+    assertThat(checkout.run("status").out()).contains("status").doesNotContain("AOTCache");
+  }
+
+  @Test
+  void removesTheAotCacheBeforeABuildReplacesTheFirstJar() throws Exception {
+    checkout.javaThat(CREATES_CACHE);
+    outdateTheJar();
+    Path cache = checkout.root.resolve("target/launcher/incumbent.archive");
+    assertThat(cache).exists();
+    checkout.mavenThat("rm lab/app/target/incumbent-lab.jar");
+
+    assertThat(checkout.run("status").err()).contains("cannot copy");
+    assertThat(cache).doesNotExist();
+  }
+
+  @Test
+  void givesASmallHeapOnlyToTheCommandsForOneElection() throws Exception {
+    String small = "[-Xmn4m]";
+    assertThat(checkout.run("--json", "show", "orders").out()).contains(small);
+    assertThat(checkout.run("run", "orders", "--", "true").out()).contains(small);
+    for (String command : List.of("list", "exporter", "backup", "simulate")) {
+      assertThat(checkout.run(command).out()).doesNotContain(small);
+    }
   }
 
   @Test
