@@ -37,6 +37,8 @@ final class DeterminismRules {
           "dev.incumbent.fencing.CompareAndSetFence",
           // The user's work waits, on the user's thread: nothing in core calls it.
           "dev.incumbent.election.AsyncLeaderTask",
+          // A queued job's threads wait for its stop signal: nothing in core has one.
+          "dev.incumbent.election.internal.AttemptLeadership",
           // A user's thread has it: nothing in core asks.
           "dev.incumbent.election.CurrentLeadership",
           // The thread-local behind that class.
@@ -70,6 +72,9 @@ final class DeterminismRules {
               "internal.schedule.JobCursor",
               "internal.polling.JobDispatcher",
               "internal.polling.JobLoad",
+              "internal.queue.QueueDispatcher",
+              "internal.queue.QueuePlan",
+              "internal.queue.QueueRow",
               "internal.schedule.JobPlan",
               "internal.schedule.JobRow",
               "internal.schedule.JobTimeline",

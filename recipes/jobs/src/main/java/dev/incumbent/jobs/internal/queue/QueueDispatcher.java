@@ -6,7 +6,6 @@ import dev.incumbent.jobs.internal.queue.QueueRow.RowId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -108,10 +107,10 @@ public final class QueueDispatcher {
   private final Set<Held> running = new LinkedHashSet<>();
 
   /** Rows and claims that have never started, but may still be stored as this slot's. */
-  private final Set<Held> unstarted = new HashSet<>();
+  private final Set<Held> unstarted = new LinkedHashSet<>();
 
   private final Deque<Long> lostClaims = new ArrayDeque<>();
-  private Set<Held> heldBefore = Set.of();
+  private Set<Held> heldBefore = new LinkedHashSet<>();
   private int attempts;
 
   /** The one running row that was interrupted twice, and so may be what kills its process. */

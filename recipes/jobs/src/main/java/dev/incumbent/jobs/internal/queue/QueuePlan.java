@@ -8,18 +8,15 @@ import dev.incumbent.jobs.internal.queue.QueueRow.Mark;
 import dev.incumbent.jobs.internal.queue.QueueRow.Repeat;
 import dev.incumbent.jobs.internal.queue.QueueRow.RowId;
 import dev.incumbent.jobs.internal.queue.QueueRow.Run;
-import dev.incumbent.jobs.internal.schedule.JobCodec;
 import dev.incumbent.jobs.internal.schedule.JobOptions;
 import dev.incumbent.jobs.internal.schedule.RepeatRule;
 import dev.incumbent.jobs.internal.schedule.RepeatRule.Commits;
 import dev.incumbent.jobs.internal.schedule.RepeatRule.End;
 import dev.incumbent.jobs.internal.schedule.RepeatRule.Verdict;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +31,6 @@ public record QueuePlan(JobOptions options) {
 
   /** How long a replica leaves a schedule that it cannot read to the others. */
   private static final long UNREADABLE_MILLIS = 60_000;
-
-  private static final int MAX_CACHED = 1_000;
-  private static final Map<String, Optional<CronSchedule>> SCHEDULES = new ConcurrentHashMap<>();
 
   /**
    * What to write.
@@ -159,7 +153,7 @@ public record QueuePlan(JobOptions options) {
   public Optional<Outcome> admit(QueueRow row, long now) {
     Run run = row.run();
     Repeat repeat = row.repeat();
-    if (repeat != null && parse(repeat).isEmpty()) {
+    if (repeat != null && ScheduleCache.parse(repeat).isEmpty()) {
       String why = "This JDK cannot read the schedule '" + repeat.schedule() + "'. Update it.";
       return Optional.of(
           new Outcome(RunState.RETRYING, run.marked(run.mark(), why), UNREADABLE_MILLIS));
@@ -175,7 +169,7 @@ public record QueuePlan(JobOptions options) {
 
   /** The oldest instant that the policy for missed instants still runs. It can be in the future. */
   private long catchUp(Repeat repeat, long owed, long now) {
-    CronSchedule schedule = parse(repeat).orElseThrow();
+    CronSchedule schedule = ScheduleCache.parse(repeat).orElseThrow();
     Instant after = Instant.ofEpochMilli(Math.max(owed, repeat.since()));
     Optional<Instant> oldest = Optional.of(Instant.ofEpochMilli(now + 1));
     for (int i = 0; i < options.catchUp() && oldest.isPresent(); i++) {
@@ -275,16 +269,9 @@ public record QueuePlan(JobOptions options) {
   }
 
   private static Optional<Long> next(Repeat repeat, long after) {
-    return parse(repeat)
+    return ScheduleCache.parse(repeat)
         .orElseThrow(() -> new IllegalStateException("Unreadable schedule: " + repeat.schedule()))
         .next(Instant.ofEpochMilli(Math.max(after, repeat.since())))
         .map(Instant::toEpochMilli);
-  }
-
-  private static Optional<CronSchedule> parse(Repeat repeat) {
-    if (SCHEDULES.size() > MAX_CACHED) {
-      SCHEDULES.clear();
-    }
-    return SCHEDULES.computeIfAbsent(repeat.schedule(), JobCodec::parse);
   }
 }

@@ -195,12 +195,7 @@ public final class FencedConnection {
       case "unwrap" -> unwrap((Class<?>) Objects.requireNonNull(first));
       case "isWrapperFor" -> isWrapperFor((Class<?>) Objects.requireNonNull(first));
       case "close", "abort" -> close(method, args);
-      case "commit" -> {
-        List<Runnable> actions = commitActions.take();
-        transaction.commit(writer());
-        actions.forEach(Runnable::run);
-        yield null;
-      }
+      case "commit" -> commit();
       case "setAutoCommit" -> {
         transaction.setAutoCommit(Boolean.TRUE.equals(first), writer());
         yield null;
@@ -224,6 +219,13 @@ public final class FencedConnection {
               ? statement(first instanceof String sql ? sql : "", method, args)
               : fence(pass(target, method, args));
     };
+  }
+
+  private @Nullable Object commit() throws SQLException {
+    List<Runnable> actions = commitActions.take();
+    transaction.commit(writer());
+    actions.forEach(Runnable::run);
+    return null;
   }
 
   private @Nullable Object close(Method method, @Nullable Object @Nullable [] args)
