@@ -137,6 +137,7 @@ need_servers() {
       browser)
         from_debian chromium chromium
         need_node
+        need_postgres
         ;;
       languages)
         need_servers postgresql mariadb mysql

@@ -67,7 +67,7 @@ final class HelpLayout extends Help {
           entry("observe", "observe orders --json"),
           entry("wait", "wait orders --timeout 30s"),
           entry("check", "check orders --token 41"),
-          entry("ui", "ui --http 127.0.0.1:7470"),
+          entry("ui", "ui --prefix job/"),
           entry("exporter", "exporter --http 127.0.0.1:9470"),
           entry("handover", "handover orders --to host-b"),
           entry("pause", "pause orders --revoke"),

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jetbrains.annotations.ApiStatus;
 
 /**
@@ -20,8 +23,10 @@ public record RunQueries(JobStore store) {
   private static final String SELECT = "SELECT " + JobTable.RUN_COLUMNS + " FROM ";
   private static final String FAILURE = "r.state IN ('failed', 'unknown', 'missed')";
 
-  /** A backslash would depend on MySQL's {@code sql_mode}. */
-  private static final String LIKE = " LIKE LOWER(?) ESCAPE '!'";
+  private static final String TIMED_OUT = "timed out";
+
+  /** More than an alphabet has, and well below SQLite's limit on nested calls. */
+  private static final int MAX_FOLDED_LETTERS = 48;
 
   private static final int CONDITIONS_PER_QUERY = 50;
 
@@ -50,19 +55,56 @@ public record RunQueries(JobStore store) {
   }
 
   /**
-   * The newest failed, unknown and missed runs of all jobs, in one scan of the table. SQLite
-   * ignores the case of ASCII letters only.
+   * The newest failed, unknown and missed runs of all jobs, in one scan of the table.
    *
    * @param prefix of the job's name, in any case
-   * @param text is in the job's name, the replica's name or the stored error, in any case
+   * @param text is in the job's name, the replica's name, the stored error or the {@linkplain
+   *     #resultWords result}, in any case
    */
   public List<RunRecord> failures(String prefix, String text, int limit) {
+    String found =
+        Stream.of("job", "runner", "detail", "r.state")
+            .map(column -> like(column, text))
+            .collect(Collectors.joining(" OR "));
+    if (TIMED_OUT.contains(text.toLowerCase(Locale.ROOT))) {
+      found += " OR detail LIKE '" + JobCodec.TIMED_OUT + "%'";
+    }
     String runs =
-        "{table} r WHERE %1$s AND LOWER(job)%2$s"
-            + " AND (LOWER(job)%2$s OR LOWER(runner)%2$s OR LOWER(detail)%2$s)"
-            + " ORDER BY started_at DESC, job, run DESC LIMIT ?";
+        "{table} r WHERE %s AND %s AND (%s) ORDER BY started_at DESC, job, run DESC LIMIT ?"
+            .formatted(FAILURE, like("job", prefix), found);
     String part = "%" + escape(text) + "%";
-    return select(runs.formatted(FAILURE, LIKE), escape(prefix) + "%", part, part, part, limit);
+    return select(runs, escape(prefix) + "%", part, part, part, part, limit);
+  }
+
+  /** The words by which a search finds a run's result, one phrase on each line. */
+  public static String resultWords(JobSummary.Outcome run) {
+    return run.result().replace('-', ' ')
+        + (run.error().startsWith(JobCodec.TIMED_OUT) ? "\n" + TIMED_OUT : "");
+  }
+
+  /**
+   * Compares a column with a parameter that contains this text, in any case. On SQLite, and in
+   * PostgreSQL's C locale, {@code LOWER} knows only ASCII, so the text's other letters are replaced
+   * one by one. They need no quoting. A backslash as the escape would depend on MySQL's {@code
+   * sql_mode}.
+   */
+  private static String like(String column, String text) {
+    int[] capitals =
+        text.codePoints()
+            .map(it ->
+                Character.toLowerCase(Character.toUpperCase(it)) == it
+                    ? Character.toUpperCase(it)
+                    : it)
+            .filter(it -> it > 0x7f && it != Character.toLowerCase(it))
+            .distinct()
+            .limit(MAX_FOLDED_LETTERS)
+            .toArray();
+    String folded = "%s";
+    for (int it : capitals) {
+      folded = "REPLACE(%s, '%c', '%c')".formatted(folded, it, Character.toLowerCase(it));
+    }
+    return "LOWER(%s) LIKE LOWER(%s) ESCAPE '!'"
+        .formatted(folded.formatted(column), folded.formatted("?"));
   }
 
   /** PostgreSQL rejects NUL. No stored text has a control character. */

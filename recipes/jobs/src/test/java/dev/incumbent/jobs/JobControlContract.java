@@ -122,6 +122,21 @@ abstract class JobControlContract extends JobsContract {
   }
 
   @Test
+  void aSearchFindsAResultAndIgnoresTheCaseOfEveryAlphabet() throws Exception {
+    replica("a").schedule(JobDefinition.onRequest("new"), _ -> {});
+    insertRun("a", 1, 1, "failed", "MÜLLER, İzmir");
+    insertRun("a", 2, 2, "unknown", "MULLER: ошибка");
+    insertRun("a", 3, 3, "failed", "The attempt exceeded its timeout of PT1S.");
+    RunQueries queries = new RunQueries(JobStore.of(pool(url)));
+
+    assertThat(List.of("müller", "İzmir", "ОШИБКА", "Unknown", "Timed out"))
+        .map(it -> numbers(queries.failures("", it, 10)))
+        .containsExactly(List.of(1L), List.of(1L), List.of(2L), List.of(2L), List.of(3L));
+    String alphabets = new String(IntStream.range(0x100, 0x500).toArray(), 0, 0x400);
+    assertThat(queries.failures(alphabets, alphabets, 10)).isEmpty();
+  }
+
+  @Test
   void theDatabaseFiltersAndLimitsFailuresAndASearchIsText() throws Exception {
     replica("a").schedule(JobDefinition.onRequest("new"), _ -> {});
     String missed = JobCodec.missed(Instant.ofEpochSecond(20), Instant.ofEpochSecond(25)) + ".";

@@ -157,7 +157,11 @@ public final class DevCommand implements Runnable {
               Coordinators.connect(cluster.uri(), ClientConfig.of("dashboard"));
           Dashboard dashboard =
               new Dashboard(coordinator, Dashboard.Settings.of(cluster.uri()), output);
-          BrowserSite site = browser.serve(BrowserOptions.ANY_PORT, dashboard.pages())) {
+          BrowserSite site =
+              browser.serve(
+                  BrowserOptions.ANY_PORT,
+                  dashboard.pages(),
+                  options.surroundings().environment())) {
         output.answer(
             () -> "export INCUMBENT_COORDINATOR=" + cluster.uri(), () -> object(cluster, site));
         output.note("dashboard at " + site.url());

@@ -63,7 +63,8 @@ public final class UiCommand implements Callable<Integer> {
     Output output = options.output();
     try (Coordinator coordinator = options.connectToInspect();
         Dashboard dashboard = new Dashboard(coordinator, jobs, settings, output);
-        BrowserSite site = browser.serve(DEFAULT_PORT, dashboard.pages())) {
+        BrowserSite site =
+            browser.serve(DEFAULT_PORT, dashboard.pages(), options.surroundings().environment())) {
       if (!site.isLoopback()) {
         output.warn(
             "warning: the dashboard has no login. Anyone who can reach it can read all elections");

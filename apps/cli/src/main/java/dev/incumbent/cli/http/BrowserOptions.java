@@ -20,7 +20,7 @@ public final class BrowserOptions {
       paramLabel = "HOST:PORT",
       converter = AddressConverter.class,
       description =
-          "Serve the dashboard at this address. It has no login. Default: 127.0.0.1, at port 7470 for 'ui' and at a free port for 'dev'.")
+          "Serve the dashboard at this address. Anyone who can connect can read it. Default: 127.0.0.1, at port 7470 for 'ui' and at a free port for 'dev', with a random token in the link.")
   private @Nullable Address http;
 
   @Option(
@@ -28,13 +28,21 @@ public final class BrowserOptions {
       paramLabel = "NAME",
       converter = HostConverter.class,
       description =
-          "Also answer requests for this host name, such as a reverse proxy's. Repeatable. IP addresses, localhost and the host of --http are always allowed.")
+          "Also answer requests for this host name, such as a reverse proxy's, and require no token. Repeatable. IP addresses, localhost and the host of --http are always allowed.")
   private List<String> allowed = new ArrayList<>();
 
-  /** Serves the pages at their paths until the result is closed. */
-  public BrowserSite serve(int defaultPort, Map<String, HttpPage.Route> pages) {
+  /**
+   * Serves the pages until the result is closed. Unless the operator has chosen who may connect,
+   * their paths start with a token, which keeps the host's other users out.
+   */
+  public BrowserSite serve(
+      int defaultPort, Map<String, HttpPage.Route> pages, Map<String, String> environment) {
+    boolean isShared =
+        http != null
+            || !allowed.isEmpty()
+            || Boolean.parseBoolean(environment.get("INCUMBENT_ALLOW_ALL_USERS"));
     return new BrowserSite(
-        http == null ? new Address("127.0.0.1", defaultPort) : http, allowed, pages);
+        http == null ? new Address("127.0.0.1", defaultPort) : http, allowed, !isShared, pages);
   }
 
   static final class HostConverter implements ITypeConverter<String> {

@@ -7,8 +7,11 @@ import dev.incumbent.output.HttpPage;
 import dev.incumbent.output.HttpPage.Route;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,10 +25,14 @@ import java.util.regex.Pattern;
  *
  * <p>A site can point its own name at this server (DNS rebinding), so a request must name an IP
  * address or a known host. Its port is not compared, because a tunnel changes it.
+ *
+ * <p>A token is in the path and not in a cookie, which a browser would send to every port of the
+ * host, and so to other users' servers.
  */
 public final class BrowserSite implements AutoCloseable {
   private static final int BAD_REQUEST = 400;
   private static final int FORBIDDEN = 403;
+  private static final int TOKEN_BYTES = 16;
   private static final Pattern HOST =
       Pattern.compile("(\\[[0-9a-f:.]+]|[-0-9a-z._]+)(:[0-9]{1,5})?");
   private static final Pattern IP_ADDRESS = Pattern.compile("\\[.*]|[0-9]{1,3}(\\.[0-9]{1,3}){3}");
@@ -36,12 +43,15 @@ public final class BrowserSite implements AutoCloseable {
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
           + " require-trusted-types-for 'script'; trusted-types 'none'";
 
+  private final String root;
   private final Set<String> hosts;
   private final Map<String, Route> routes;
   private final HttpPages server;
   private final Address address;
 
-  BrowserSite(Address at, List<String> allowedHosts, Map<String, Route> routes) {
+  BrowserSite(
+      Address at, List<String> allowedHosts, boolean needsToken, Map<String, Route> routes) {
+    this.root = needsToken ? "/" + newToken() : "";
     this.hosts = new HashSet<>(allowedHosts);
     hosts.addAll(List.of("localhost", at.host()));
     this.routes = Map.copyOf(routes);
@@ -49,8 +59,15 @@ public final class BrowserSite implements AutoCloseable {
     this.address = at.withPort(server.port());
   }
 
+  private static String newToken() {
+    byte[] token = new byte[TOKEN_BYTES];
+    new SecureRandom().nextBytes(token);
+    return HexFormat.of().formatHex(token);
+  }
+
+  /** With the token, if there is one. */
   public String url() {
-    return "http://" + address + "/";
+    return "http://" + address + root + "/";
   }
 
   /** Whether only this machine can connect. */
@@ -74,15 +91,26 @@ public final class BrowserSite implements AutoCloseable {
     if (!exchange.getRequestMethod().equals("GET")) {
       return HttpPage.line(HttpPages.NOT_ALLOWED, "only GET is allowed");
     }
-    Route route = routes.get(exchange.getRequestURI().getPath());
+    String path = exchange.getRequestURI().getPath();
+    Route route = hasRoot(path) ? routes.get(path.substring(root.length())) : null;
     if (route == null) {
-      return HttpPage.line(HttpPages.NOT_FOUND, "not found; the dashboard is at /");
+      return HttpPage.line(
+          HttpPages.NOT_FOUND,
+          "not found. Open the link that incumbent printed at its latest start");
     }
     try {
       return route.render(parameters(Objects.toString(exchange.getRequestURI().getRawQuery(), "")));
     } catch (IllegalArgumentException e) {
       return HttpPage.line(BAD_REQUEST, String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Takes the same time however much of the token is right. */
+  private boolean hasRoot(String path) {
+    return path.length() > root.length()
+        && MessageDigest.isEqual(
+            root.getBytes(StandardCharsets.UTF_8),
+            path.substring(0, root.length()).getBytes(StandardCharsets.UTF_8));
   }
 
   private boolean isAllowed(String header) {

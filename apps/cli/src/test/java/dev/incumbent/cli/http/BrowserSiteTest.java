@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.output.HttpPage;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -17,15 +19,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class BrowserSiteTest {
-  private final BrowserSite site =
-      CommandLine.populateCommand(new BrowserOptions(), "--allow-host", "Proxy.example")
-          .serve(
-              BrowserOptions.ANY_PORT,
-              Map.of(
-                  "/",
-                  query ->
-                      HttpPage.of(
-                          "text/plain", "page " + Integer.parseInt(query.getOrDefault("n", "1")))));
+  private BrowserSite site = serve(Map.of(), "--allow-host", "Proxy.example");
+
+  private static BrowserSite serve(Map<String, String> environment, String... options) {
+    HttpPage.Route page =
+        query ->
+            HttpPage.of("text/plain", "page " + Integer.parseInt(query.getOrDefault("n", "1")));
+    return CommandLine.populateCommand(new BrowserOptions(), options)
+        .serve(BrowserOptions.ANY_PORT, Map.of("/", page), environment);
+  }
+
+  /** Returns the path of the new site's link. */
+  private String restart(Map<String, String> environment, String... options) {
+    site.close();
+    site = serve(environment, options);
+    return URI.create(site.url()).getPath();
+  }
 
   @AfterEach
   void stop() {
@@ -76,6 +85,27 @@ class BrowserSiteTest {
     assertThat(ask("OPTIONS /", host)).contains(" 405 ");
     assertThat(ask("GET /missing", host)).contains(" 404 ");
     assertThat(ask("GET /?n=x", host)).contains(" 400 ");
+  }
+
+  @Test
+  void byDefaultRequiresATokenThatOnlyTheLinkHas() throws IOException {
+    String host = "Host: localhost\r\n";
+    String earlier = restart(Map.of());
+    String path = restart(Map.of("INCUMBENT_ALLOW_ALL_USERS", "false"));
+    assertThat(path).matches("/[0-9a-f]{32}/").isNotEqualTo(earlier);
+    assertThat(ask("GET " + path, host)).endsWith("page 1").doesNotContainIgnoringCase("cookie");
+    for (String other : List.of("/", earlier, path.substring(0, 20), path + "missing")) {
+      assertThat(ask("GET " + other, host))
+          .contains(" 404 ", "Open the link that")
+          .doesNotContain(path.substring(1, 20));
+    }
+  }
+
+  @Test
+  void needsNoTokenIfTheOperatorHasChosenWhoMayConnect() {
+    assertThat(restart(Map.of("INCUMBENT_ALLOW_ALL_USERS", "true"))).isEqualTo("/");
+    assertThat(restart(Map.of(), "--http", "127.0.0.1:" + Ports.free())).isEqualTo("/");
+    assertThat(restart(Map.of(), "--allow-host", "proxy.example")).isEqualTo("/");
   }
 
   @Test

@@ -211,6 +211,7 @@ class DashboardTest {
   void twoDevClustersEachServeTheirOwnDashboard() throws Exception {
     try (ChildProcesses children = new ChildProcesses(directory)) {
       for (JsonObject dev : List.of(dev(children, "first"), dev(children, "second"))) {
+        assertThat(dev.get("dashboard").getAsString()).matches(".*/[0-9a-f]{32}/");
         assertThat(RunningUi.await(dev.get("dashboard").getAsString() + "data/nodes", "\"live\""))
             .contains(dev.get("coordinator").getAsString());
       }

@@ -43,7 +43,9 @@ record Concern(
   /** Groups the items with the same error, or else the same kind and detail; the urgent first. */
   static <T> List<List<T>> byCause(Stream<T> items, Function<T, Concern> concern) {
     Comparator<Concern> urgency =
-        Comparator.comparing(Concern::kind).thenComparing(Concern::detail);
+        Comparator.comparing(Concern::kind)
+            .thenComparing(it -> it.dueAt().orElse(Instant.MAX))
+            .thenComparing(Concern::detail);
     Function<Concern, List<?>> key =
         it -> it.cause().isPresent() ? List.of(it.cause().get()) : List.of(it.kind(), it.detail());
     return List.copyOf(

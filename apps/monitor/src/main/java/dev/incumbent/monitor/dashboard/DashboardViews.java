@@ -6,6 +6,7 @@ import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.NodeReport;
 import dev.incumbent.election.Read;
 import dev.incumbent.jobs.JobSummary;
+import dev.incumbent.jobs.RunQueries;
 import dev.incumbent.monitor.dashboard.Concern.Remedy;
 import dev.incumbent.monitor.format.HealthOutput;
 import dev.incumbent.monitor.format.Json;
@@ -21,7 +22,6 @@ import dev.incumbent.spi.Secrets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -136,20 +136,12 @@ final class DashboardViews {
     return view;
   }
 
-  /** The remedies are those of the first subject. */
+  /** The remedies and the due time are those of the first subject. */
   private static JsonObject cause(List<Affected> all) {
     Set<String> names = new HashSet<>();
     List<Affected> affected = all.stream().filter(it -> names.add(it.row().name())).toList();
     JsonObject object = concern(affected.getFirst().concern());
     object.addProperty("affected", affected.size());
-    object.addProperty(
-        "dueAtMillis",
-        affected.stream()
-            .filter(it -> it.concern().kind() == all.getFirst().concern().kind())
-            .flatMap(it -> it.concern().dueAt().stream())
-            .min(Comparator.naturalOrder())
-            .map(Instant::toEpochMilli)
-            .orElse(null));
     object.add(
         "subjects", array(affected.stream().limit(MAX_SUBJECTS).map(DashboardViews::subject)));
     return object;
@@ -195,7 +187,7 @@ final class DashboardViews {
     return elections;
   }
 
-  /** The rows in which a name, a leader or a current error contains the search. */
+  /** The rows in which a name, a leader, or a problem's error or result contains the search. */
   private Stream<DashboardRow> search(Map<String, String> query) {
     String text = searchText(query);
     return rows.stream().filter(it -> contains(it, text));
@@ -251,8 +243,10 @@ final class DashboardViews {
   }
 
   private Stream<String> errors(ElectionHealth election) {
+    Optional<JobSummary.Outcome> last = election.job().flatMap(JobSummary::lastResult);
     return Stream.of(
-            election.job().flatMap(JobSummary::lastResult).map(it -> Secrets.mask(it.error())),
+            last.map(it -> Secrets.mask(it.error())),
+            last.filter(_ -> !election.problems().isEmpty()).map(RunQueries::resultWords),
             RecentError.of(election, at).map(RecentError::text))
         .flatMap(Optional::stream);
   }

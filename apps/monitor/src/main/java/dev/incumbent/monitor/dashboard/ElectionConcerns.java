@@ -43,6 +43,10 @@ import java.util.stream.Stream;
 record ElectionConcerns(
     ElectionHealth election, Optional<JobSource> source, LeaseWaits waits, Instant now) {
   private static final int MAX_ERROR_LENGTH = 300;
+
+  /** A live replica starts a due retry well within this time. */
+  private static final Duration RETRY_GRACE = Duration.ofMinutes(1);
+
   private static final String RUN_INSTANT = "Fix the cause, then run that instant";
   private static final String RUN_UNKNOWN =
       "Check its effects. If a repeat is safe, run that instant";
@@ -65,9 +69,31 @@ record ElectionConcerns(
     return RecentError.of(election, now);
   }
 
+  /**
+   * The error that explains why a job is overdue. A run's error does so only while that run
+   * continues or waits for its retry, because it keeps no later run from starting.
+   */
+  private Optional<RecentError> obstacle() {
+    JobSummary job = election.job().orElseThrow();
+    return election.row().isEmpty() || job.runningOn().isPresent() || awaitsRetry()
+        ? recentError()
+        : RecentError.ofLeaders(election, now)
+            .filter(error -> job.dueSince().filter(error.at()::isBefore).isEmpty());
+  }
+
+  private boolean awaitsRetry() {
+    return election
+        .row()
+        .flatMap(JobInfo::lastRun)
+        .flatMap(RunRecord::retryAt)
+        .filter(it -> it.plus(RETRY_GRACE).isAfter(now))
+        .isPresent();
+  }
+
   private Concern addError(Problem problem, Concern concern) {
     return switch (problem) {
-      case BLOCKED, NO_LEADER, NO_OWNER, OVERDUE, FAILED, FAILING, FLAPPING, RETRYING ->
+      case OVERDUE -> obstacle().map(concern::causedBy).orElse(concern);
+      case BLOCKED, NO_LEADER, NO_OWNER, FAILED, FAILING, FLAPPING, RETRYING ->
           recentError().map(concern::causedBy).orElse(concern);
       case UNREADABLE, SLOW, LONG_HOLD, PAUSED, NO_STANDBY -> concern;
     };
@@ -80,7 +106,7 @@ record ElectionConcerns(
       case UNREADABLE -> unreadable();
       case NO_OWNER -> awaitingLease(problem).orElseGet(this::noOwner);
       case OVERDUE -> overdue(election.job().orElseThrow());
-      case FAILED -> concern(problem, failure(election.job().orElseThrow()), runAgain());
+      case FAILED -> concern(problem, withLog(failure(election.job().orElseThrow())), runAgain());
       case FAILING ->
           concern(
               problem,
@@ -208,13 +234,13 @@ record ElectionConcerns(
       concern = waiting.get();
     } else if (election.row().isEmpty()) {
       concern = concern(Problem.OVERDUE, "No run has succeeded in time.", runAgain());
-    } else if (job.runningOn().isEmpty() && recentError().isPresent()) {
+    } else if (job.runningOn().isEmpty() && obstacle().isPresent()) {
       concern =
           concern(
               Problem.OVERDUE,
               "An error keeps the job from running.",
               jobs("Fix the error, then check", "history"));
-    } else if (job.runningOn().isEmpty() && !election.problems().contains(Problem.RETRYING)) {
+    } else if (job.runningOn().isEmpty() && !awaitsRetry()) {
       concern =
           concern(
               Problem.OVERDUE,
@@ -246,6 +272,17 @@ record ElectionConcerns(
           };
         })
         .orElse(earlier);
+  }
+
+  /** An election records how a run ended, but not what it printed. */
+  private String withLog(String failure) {
+    return election
+        .job()
+        .flatMap(JobSummary::lastResult)
+        .filter(it -> election.row().isEmpty() && !it.host().isEmpty())
+        .map(it ->
+            failure.replaceFirst("\\.$", "") + ". Its output is in the log of " + it.host() + ".")
+        .orElse(failure);
   }
 
   /** The end of a sentence about a failure. */
@@ -286,13 +323,14 @@ record ElectionConcerns(
                   "Check on each candidate's host whether the TTL is too short",
                   "incumbent doctor --ttl <ttl>"));
     }
+    String host = failed.get().host().isEmpty() ? "" : " on " + failed.get().host();
     OptionalInt code = failed.get().exitCode();
     String error = ServiceErrors.of(election.recentFailures(now).getFirst()).orElse("an exception");
     return concern(
         Problem.FLAPPING,
         "The leader has failed %s, most recently with %s."
             .formatted(often, code.isPresent() ? "exit code " + code.getAsInt() : error),
-        show("Read the service's log. For the hosts and the times"));
+        show("Read the service's log" + host + ". For all hosts and times"));
   }
 
   private Concern slow() {

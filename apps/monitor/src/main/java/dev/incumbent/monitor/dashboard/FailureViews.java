@@ -1,8 +1,10 @@
 package dev.incumbent.monitor.dashboard;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.jobs.JobSummary.Outcome;
+import dev.incumbent.jobs.RunQueries;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.JobArguments;
 import dev.incumbent.monitor.dashboard.Concern.Remedy;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -89,7 +92,7 @@ final class FailureViews {
     ElectionJobs.completeSince(election)
         .ifPresent(it -> horizons.add(new Horizon(election.name(), it)));
     for (Outcome run : ElectionJobs.failures(election)) {
-      if (matches(election, run.host(), run.error())) {
+      if (matches(election, run)) {
         Instant end = run.start().plus(run.duration().orElse(Duration.ZERO));
         Remedy remedy = Remedy.of("See the election's history", "show", election.name(), "");
         failures.add(new FailedRun(end, () -> json(jobs.run(run), election, end, remedy)));
@@ -103,9 +106,7 @@ final class FailureViews {
     List<RunRecord> repeats = read.subList(found.size(), read.size());
     // The database has searched errors with their passwords, which a search must not reveal.
     List<RunRecord> shown =
-        ofShownJobs(found).stream()
-            .filter(it -> matches(jobOf(it), it.runner(), it.detail()))
-            .toList();
+        ofShownJobs(found).stream().filter(it -> matches(jobOf(it), it)).toList();
     for (RunRecord run : shown) {
       ElectionHealth job = jobOf(run);
       Instant end = run.finishedAt().orElse(run.startedAt());
@@ -126,9 +127,17 @@ final class FailureViews {
     return Objects.requireNonNull(tableJobs.get(run.job()));
   }
 
-  private boolean matches(ElectionHealth election, String host, String error) {
-    return Stream.of(election.name(), host).anyMatch(it -> DashboardViews.contains(it, text))
-        || DashboardViews.contains(jobs.redactor().apply(error), text);
+  private boolean matches(ElectionHealth election, Outcome run) {
+    return matches(election, run.host(), run.error(), RunQueries.resultWords(run));
+  }
+
+  private boolean matches(ElectionHealth election, RunRecord run) {
+    return matches(election, run.runner(), run.detail(), RunQueries.resultWords(Outcome.of(run)));
+  }
+
+  private boolean matches(ElectionHealth election, String host, String error, String result) {
+    return Stream.of(election.name(), host, jobs.redactor().apply(error), result)
+        .anyMatch(it -> DashboardViews.contains(it, text));
   }
 
   private static JsonObject json(
@@ -142,9 +151,10 @@ final class FailureViews {
   /** A search for a name concerns only those jobs. An error could be in any job's lost runs. */
   private void addHorizons(JsonObject view) {
     boolean isName = elections.stream().anyMatch(it -> DashboardViews.contains(it.name(), text));
+    Predicate<String> isConcerned = name -> !isName || DashboardViews.contains(name, text);
     List<Horizon> incomplete =
         horizons.stream()
-            .filter(it -> !isName || DashboardViews.contains(it.name(), text))
+            .filter(it -> isConcerned.test(it.name()))
             .sorted(Comparator.comparing(Horizon::since).reversed().thenComparing(Horizon::name))
             .toList();
     view.addProperty("isNameSearch", isName && !text.isEmpty());
@@ -152,6 +162,21 @@ final class FailureViews {
     view.add(
         "incomplete",
         DashboardViews.array(incomplete.stream().limit(MAX_NAMED_JOBS).map(FailureViews::json)));
+    addUnrecorded(view, isConcerned);
+  }
+
+  /** Names the jobs without a row in the table, because an election records no missed run. */
+  private void addUnrecorded(JsonObject view, Predicate<String> isConcerned) {
+    List<String> jobs =
+        elections.stream()
+            .filter(it -> it.row().isEmpty() && it.job().isPresent())
+            .map(ElectionHealth::name)
+            .filter(isConcerned)
+            .toList();
+    JsonArray names = new JsonArray();
+    jobs.stream().limit(MAX_NAMED_JOBS).forEach(names::add);
+    view.addProperty("unrecordedJobs", jobs.size());
+    view.add("unrecorded", names);
   }
 
   private static JsonObject json(Horizon horizon) {

@@ -119,7 +119,9 @@ public final class ElectionMetrics {
         .filter(it -> !it.problems().isEmpty())
         .flatMap(it -> RecentError.of(it, at).stream())
         .max(Comparator.comparing(RecentError::at))
-        .ifPresent(error -> addError(group, error));
+        .map(RecentError::type)
+        .or(() -> exitCode(first))
+        .ifPresent(cause -> addError(group, cause));
     lock.ifPresent(this::addLock);
   }
 
@@ -147,7 +149,19 @@ public final class ElectionMetrics {
     }
   }
 
-  private void addError(String group, RecentError error) {
+  /** That of a command whose failure is a problem. A command stores no error. */
+  private static Optional<String> exitCode(ElectionHealth it) {
+    boolean isFailing =
+        it.records().isFailed() || it.problems().contains(ElectionHealth.Problem.FLAPPING);
+    return it.records()
+        .lastFailure()
+        .filter(run -> isFailing && run.result() == PeriodicRun.Result.FAILED)
+        .filter(run -> !it.problems().isEmpty() && run.exitCode().isPresent())
+        .map(run -> "exit code " + run.exitCode().getAsInt());
+  }
+
+  /** Every reader of the metrics sees the cause, so it must have nothing of an error's message. */
+  private void addError(String group, String cause) {
     gauge(
         "election_error",
         "1 for the recent error of an election that has a problem.",
@@ -155,7 +169,7 @@ public final class ElectionMetrics {
         "group",
         group,
         "cause",
-        error.cause());
+        cause);
   }
 
   private void addElection(ElectionHealth it) {

@@ -11,11 +11,22 @@ import dev.incumbent.spi.Secrets;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The newest error of an election's work in the last 15 minutes, without passwords. */
 public record RecentError(String text, Instant at) {
   private static final int MAX_CAUSE_LENGTH = 64;
+
+  /**
+   * A class's simple name or an exit code, as a whole part of the text. Some errors start with the
+   * application's data, so a class must have a package or a usual suffix.
+   */
+  private static final Pattern TYPE =
+      Pattern.compile(
+          "(?:^|: |; caused by )(?:(?:[a-z]\\w*\\.){2,20}[A-Z][\\w$]*"
+              + "|(?:[a-z]\\w*\\.)?(?:[A-Z][\\w$]*)?(?:Exception|Error)(?:\\$[\\w$]+)?"
+              + "|exit code \\d{1,3})(?=: |;|$)");
 
   public RecentError {
     text = Secrets.mask(text);
@@ -23,7 +34,14 @@ public record RecentError(String text, Instant at) {
 
   /** Looks at the leader, at the ends of leaderships, and at the job's latest run. */
   public static Optional<RecentError> of(ElectionHealth election, Instant now) {
-    Instant since = now.minus(ElectionHealth.FLAPPING_WINDOW);
+    return newest(
+        now,
+        ofLeaders(election, now),
+        election.row().flatMap(JobInfo::lastRun).flatMap(RecentError::of));
+  }
+
+  /** The same without the job's latest run. */
+  public static Optional<RecentError> ofLeaders(ElectionHealth election, Instant now) {
     Optional<String> current =
         election
             .leader()
@@ -35,11 +53,16 @@ public record RecentError(String text, Instant at) {
                     .failedPromotion()
                     .filter(_ -> election.problems().contains(ElectionHealth.Problem.BLOCKED))
                     .map(Conditions.FailedPromotion::detail));
-    return Stream.of(
-            current.map(it -> new RecentError(it, now)).stream(),
-            election.view().history().stream().flatMap(it -> of(it).stream()).limit(1),
-            election.row().flatMap(JobInfo::lastRun).flatMap(RecentError::of).stream())
-        .flatMap(it -> it)
+    return newest(
+        now,
+        current.map(it -> new RecentError(it, now)),
+        election.view().history().stream().flatMap(it -> of(it).stream()).findFirst());
+  }
+
+  private static Optional<RecentError> newest(
+      Instant now, Optional<RecentError> first, Optional<RecentError> second) {
+    Instant since = now.minus(ElectionHealth.FLAPPING_WINDOW);
+    return Stream.concat(first.stream(), second.stream())
         .filter(it -> !it.text().isBlank() && !it.at().isBefore(since))
         .max(Comparator.comparing(RecentError::at));
   }
@@ -57,9 +80,19 @@ public record RecentError(String text, Instant at) {
         .filter(_ -> !run.isCancelled());
   }
 
+  /** The innermost exception's class, the exit code, or {@code other}; nothing of a message. */
+  public String type() {
+    return TYPE.matcher(text.replaceFirst("(?s); in \\w.*", ""))
+        .results()
+        .map(it -> it.group().replaceFirst("^(: |; caused by )?(.*\\.)?", ""))
+        .reduce((_, inner) -> inner)
+        .orElse("other");
+  }
+
   /**
    * What errors with one cause have in common: the start of the innermost message, without the
-   * numbers, quoted names and SQL keywords in which they differ. It only groups errors for display.
+   * numbers, quoted names and SQL keywords in which they differ. It only groups errors, and is not
+   * shown.
    */
   public String cause() {
     String cause =

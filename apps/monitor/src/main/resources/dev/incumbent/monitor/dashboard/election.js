@@ -2,8 +2,8 @@ import {h} from './dom.js';
 import {runHistory, unknownRuns} from './jobs.js';
 import {lockTiles} from './locks.js';
 import {
-  ago, backLink, badge, card, concernItem, count, duration, empty, kindOf, link, none, result, stateBadges, table, tile, time,
-  timeText, words,
+  ago, backLink, badge, card, concernItem, count, duration, empty, kindOf, link, logNote, none, result, stateBadges, table,
+  tile, time, timeText, words,
 } from './parts.js';
 import {shardMap} from './shards.js';
 
@@ -99,7 +99,8 @@ const noteItem = it =>
 
 function jobHistory(row, {runs, completeSinceMillis: since}, {dueAtMillis}, now) {
   const rows = runs.map(it => [time(it.startedAtMillis), result(it.result), it.host ?? none(),
-    it.durationMillis === null ? none() : duration(it.durationMillis), it.error ? h('bdi', it.error) : none()]);
+    it.durationMillis === null ? none() : duration(it.durationMillis),
+    it.result === 'succeeded' ? none() : [h('bdi', it.error), logNote(it)]]);
   if (since !== null) {
     rows.splice(runs.filter(it => it.startedAtMillis >= since).length, 0,
       `Some runs before ${timeText(since)} are no longer recorded.`);
@@ -107,7 +108,7 @@ function jobHistory(row, {runs, completeSinceMillis: since}, {dueAtMillis}, now)
   const due = dueAtMillis > now ? 'Next due: ' : 'Due since ';
   return card('Job history',
     ['Schedule: ', h('code', row.job.schedule), '. ', dueAtMillis !== null && [due, time(dueAtMillis), '. '],
-      'The election records the last success and failure of each recent leadership.'],
+      'The election records the last success and failure of each recent leadership. Missed runs are not recorded.'],
     runs.length === 0 ? h('p.muted', 'No run has ended yet.') : table(['Started', 'Result', 'Host', 'Duration', 'Detail'], rows));
 }
 

@@ -1,7 +1,7 @@
 import {h} from './dom.js';
 import {lockSummary} from './locks.js';
 import {
-  ago, count, electionLink, empty, filters, groupLink, kindOf, link, none, pager, search, stateBadges, table,
+  ago, count, electionLink, empty, filters, groupLink, kindOf, link, none, pager, search, searchFailures, stateBadges, table,
 } from './parts.js';
 import {ownerList} from './shards.js';
 
@@ -17,6 +17,7 @@ export function elections(data, {q = '', show = 'all'}) {
       : h('section.card.flush.elections', table(
         ['Election', 'State', 'Leader', 'Token', 'Renewed', 'Standbys'], rows.map(row => cells(row, status)))),
     pager(data, 'row', page => link('elections', {q, show, page})),
+    searchFailures(q),
   ];
 }
 

@@ -1,21 +1,23 @@
 // The failed, unknown and missed runs in the job table and the elections, which a later success does not hide.
 import {h} from './dom.js';
 import {localTimes, uncheckedJobs, unknownJobs} from './jobs.js';
-import {ago, count, duration, electionLink, empty, link, number, pager, remedy, result, search, time} from './parts.js';
+import {ago, count, duration, electionLink, empty, link, logNote, number, pager, remedy, result, search, time} from './parts.js';
 
 export function failures(data, {q = ''}) {
   const {status, rows, problem, reading} = data;
   const title = [h('h1', 'Failures'), h('div.toolbar', search(q))];
   const isLost = status.jobs.state === 'lost' || problem !== null;
   if (!isLost && (reading || status.jobs.state === 'reading')) return [title, empty('Reading the runs…')];
+  const missed = data.unrecordedJobs === 0 ? ', was missed' : '';
   return [
     title,
     h('p.reach', 'Failed, unknown and missed runs, newest first. ',
       isLost ? [h('strong', 'The list is incomplete, because the job table cannot be read.'), ' ', problem] : reach(data)),
+    unrecorded(data),
     h('ul.concerns', unknownJobs(status), rows.map(run => item(run, status.readAtMillis))),
     rows.length > 0 ? pager(data, 'run', page => link('failures', {q, page}))
       : isLost ? empty('The runs are unknown')
-      : empty('No failed runs', `No recorded run${q && ' that matches this search'} failed, was missed or has an unknown outcome.`),
+      : empty('No failed runs', `No recorded run${q && ' that matches this search'} failed${missed} or has an unknown outcome.`),
     h('p.note', 'Services and one-off commands are listed while their elections record the failure. ',
       'Run the commands with INCUMBENT_COORDINATOR set to this coordinator.'),
     uncheckedJobs(status),
@@ -38,6 +40,12 @@ function reach({incomplete, incompleteJobs, isNameSearch, limit, limitedSinceMil
   ];
 }
 
+const unrecorded = ({unrecorded: names, unrecordedJobs}) => unrecordedJobs > 0 &&
+  h('p.muted', 'Missed runs of ',
+    names.map((name, i) => [i > 0 && ', ', h('a', {href: link('election', {name})}, h('bdi', name))]),
+    unrecordedJobs > names.length && ` and ${count(unrecordedJobs - names.length, 'more job')}`,
+    ' are not recorded, so this list lacks them. Only the job table records missed runs.');
+
 /** Only a run in the job table has a number. */
 function item(run, now) {
   const [state, note, error] = run.number === undefined ? [run.result, recordedNote(run), run.error]
@@ -46,7 +54,8 @@ function item(run, now) {
     h('div',
       h('div.headline', result(state), electionLink(run.election), h('span.note', ago(now - run.endedAtMillis))),
       h('div.note', note),
-      h('p', h('bdi', error))),
+      h('p', h('bdi', error)),
+      run.number === undefined && logNote(run)),
     h('div.remedies', remedy(run.remedy)));
 }
 

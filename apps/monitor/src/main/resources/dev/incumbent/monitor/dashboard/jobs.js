@@ -1,8 +1,8 @@
 // The Jobs page, the runs of a job in an application's database, and what the page does not know about them.
 import {h} from './dom.js';
 import {
-  ago, card, command, count, duration, electionLink, empty, filters, link, none, pager, result, resultTone, search,
-  stateBadges, table, time, timeText, words,
+  ago, card, command, count, duration, electionLink, empty, filters, link, logNote, none, pager, result, resultTone,
+  search, searchFailures, stateBadges, table, time, timeText, words,
 } from './parts.js';
 
 const STATES = {
@@ -56,6 +56,7 @@ export function jobs(data, {q = '', show = 'all'}) {
       : h('section.card.flush.jobs', table(['Job', 'State', 'Next run', 'Last result', 'Duration', 'Recent runs'],
         rows.map(row => jobCells(row, status)))),
     pager(data, 'job', page => link('jobs', {q, show, page})),
+    searchFailures(q),
     uncheckedJobs(status),
   ];
 }
@@ -73,7 +74,8 @@ function jobCells(row, status) {
     [stateBadges(row, status), job.runningOn && h('div.note', row.concerns.length > 0 ? 'running on ' : 'on ', h('bdi', job.runningOn))],
     nextRun(job, now),
     !last ? h('span.muted', 'No run yet') : [
-      result(last.result), h('span.note', ago(now - last.startedAtMillis)), error ? h('div.note.error', h('bdi', error)) : null],
+      result(last.result), h('span.note', ago(now - last.startedAtMillis)), error ? h('div.note.error', h('bdi', error)) : null,
+      !row.inTable && logNote(last)],
     last?.durationMillis == null ? none() : duration(last.durationMillis),
     runs.length > 0 ? strip(runs) : none(),
   ];

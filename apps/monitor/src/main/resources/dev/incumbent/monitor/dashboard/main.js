@@ -7,7 +7,7 @@ import {failures} from './failures.js';
 import {jobs, jobsBanner} from './jobs.js';
 import {nodes} from './nodes.js';
 import {ago, causeItem, duration, empty, link, nodeConcern, number} from './parts.js';
-import {capture, keepPlace, restore, unpin} from './place.js';
+import {capture, forgetPointer, keepPlace, restore, unpin} from './place.js';
 import {group} from './shards.js';
 
 const VIEWS = {attention, elections, election, failures, group, jobs, nodes};
@@ -15,8 +15,10 @@ const LISTS = ['elections', 'jobs', 'failures'];
 const POLL_MILLIS = 1000;
 const HIDDEN_POLL_MILLIS = 30_000;
 const TIMEOUT_MILLIS = 5000;
+const COPIED_MILLIS = 1000;
 const MAX_PLACES = 50;
 const RELOAD = 'Your login at a proxy may have expired. Reload this page to sign in.';
+const NEW_LINK = 'If incumbent was restarted, open the link that it printed.';
 const CHECK_SERVER = 'Check that incumbent is still running.';
 const byId = id => document.getElementById(id);
 
@@ -35,8 +37,11 @@ let shownPage;
 let shownReadAt = null;
 /** The address of the list from which the reader opened an election, with its search, filter and page. */
 let list = null;
+let listEntry = null;
 /** Whether the view is left from an earlier reply, because the server is reading its runs again. */
 let isViewOld = false;
+/** Whether the view is shown without its runs, so that its rows will still grow. */
+let lacksRuns = false;
 let searchNext = false;
 /** The reader's place in each entry of the browser's history that was left, for Back and Forward. */
 const places = new Map();
@@ -67,7 +72,7 @@ async function load({view, parameters}) {
   }
   const answer = reply.type === 'opaqueredirect' ? 'a redirect' : `HTTP status ${reply.status}`;
   return {failed: [`The request for data was answered with ${answer}${reply.ok ? ', but with another page' : ''}.`,
-    reply.status >= 500 ? `${CHECK_SERVER} If it is, reload this page.` : RELOAD]};
+    reply.status >= 500 ? `${CHECK_SERVER} If it is, reload this page.` : reply.status === 404 ? NEW_LINK : RELOAD]};
 }
 
 async function refresh() {
@@ -98,9 +103,11 @@ function render(current, data, awaitsRuns) {
   const isSameEntry = entry() === shownEntry;
   const place = places.get(entry());
   const isTurned = !isSameEntry && current.parameters.page !== shownPage;
-  if (!isDetail) list = LISTS.includes(current.view) ? location.hash : null;
+  if (!isDetail) [list, listEntry] = [LISTS.includes(current.view) ? location.hash : null, entry()];
   // Without its runs, a view is shorter and lacks items, so the reader would lose their place.
   isViewOld = Boolean(awaitsRuns) && status.jobs.state !== 'lost' && (isSameEntry ? !isNew : place !== undefined);
+  if (lacksRuns) forgetPointer();
+  lacksRuns = Boolean(awaitsRuns) && !isViewOld;
   const update = () => {
     if (!isViewOld && (data !== null || isNew)) renderView(current, data);
     renderFrame();
@@ -189,6 +196,7 @@ function renderFrame() {
 async function copy(button) {
   getSelection().selectAllChildren(button.previousSibling);
   await navigator.clipboard?.writeText(button.dataset.copy).then(() => button.textContent = 'Copied', () => {});
+  setTimeout(() => button.textContent = 'Copy', COPIED_MILLIS);
 }
 
 function togglePause() {
@@ -201,7 +209,10 @@ function togglePause() {
 
 history.scrollRestoration = 'manual';
 addEventListener('hashchange', () => {
+  forgetPointer();
   places.set(shownEntry, capture());
+  // The link back creates an entry, which continues the one that the reader left.
+  if (location.hash === list && !history.state && !searchNext) places.set(entry(), places.get(listEntry));
   if (places.size > MAX_PLACES) places.delete(places.keys().next().value);
   if (byId('search')) byId('search').value = route().parameters.q ?? '';
   refresh();
@@ -219,6 +230,7 @@ document.addEventListener('click', ({target}) => {
 document.addEventListener('input', ({target}) => {
   const {view, parameters: {show}} = route();
   history.replaceState(history.state, '', link(view, {...show && {show}, q: target.value}));
+  forgetPointer();
   refresh();
 });
 document.addEventListener('keydown', event => {

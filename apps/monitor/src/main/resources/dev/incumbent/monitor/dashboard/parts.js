@@ -53,6 +53,14 @@ export const search = value => h('input', {
   placeholder: 'Search by name, replica or error ( / )', 'aria-label': 'Search by name, replica or error',
 });
 
+/** The lists search only the current errors. */
+export const searchFailures = q => q.trim() !== '' &&
+  h('p.note', h('a', {href: link('failures', {q})}, 'Search earlier runs in Failures'));
+
+/** An election records how a run ended, but not what it printed. */
+export const logNote = ({result: value, host}) => value !== 'succeeded' && host !== null &&
+  h('div.note', 'Its output is in the log of ', h('bdi', host), '.');
+
 /** @param address gives the link to a page */
 export function pager({matches, page, pages}, noun, address) {
   const turn = (label, to) => to < 1 || to > pages
@@ -82,12 +90,15 @@ export const command = text =>
 
 export const remedy = it => h('div.remedy', h('div.note', `${it.advice}:`), command(it.command));
 
+const dueSince = ({affected, subjects, dueAtMillis}) =>
+  [affected > 1 ? [h('bdi', subjects[0].name), ' has been due since '] : 'Due since ', time(dueAtMillis), '. '];
+
 /** @param subject renders the concern's subject */
 export const concernItem = subject => concern =>
   h(`li.concern.${toneOf(concern)}`, {'data-key': `${concern.title} ${concern.subject}`},
     h('div',
       h('div.headline', badge(toneOf(concern), concern.title), subject(concern.subject, concern)),
-      h('p', concern.dueAtMillis !== null && ['Due since ', time(concern.dueAtMillis), '. '], concern.detail)),
+      h('p', concern.dueAtMillis !== null && dueSince(concern), concern.detail)),
     h('div.remedies', concern.affected > 1 && h('div.note', 'For ', h('bdi', concern.subjects[0].name), '. Each page has its own commands.'),
       concern.remedies.map(remedy)));
 

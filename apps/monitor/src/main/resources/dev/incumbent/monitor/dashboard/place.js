@@ -5,8 +5,11 @@ const ITEMS = '.concern, tbody tr, .events li, .items li, .gap';
 const main = document.getElementById('main');
 let pointer = null;
 
+/** Until the pointer moves again, the reader has not chosen what is under it. */
+export const forgetPointer = () => pointer = null;
+
 document.addEventListener('pointermove', event => pointer = event.pointerType === 'touch' ? null : event);
-document.documentElement.addEventListener('pointerleave', () => pointer = null);
+document.documentElement.addEventListener('pointerleave', forgetPointer);
 
 /** Names a node by identities, so that it is found again after it was moved or built again. */
 function pathOf(node) {

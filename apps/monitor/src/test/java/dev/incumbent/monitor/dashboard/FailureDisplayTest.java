@@ -23,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FailureDisplayTest {
@@ -45,14 +46,51 @@ class FailureDisplayTest {
   @Test
   void datesAServicesFailureByTheEndOfItsLeadership() {
     Listing service = failed(JobStatus.NONE);
-    var overview =
-        new ElectionMonitor.Overview(
-            Optional.of(HealthReport.of(List.of(service.listed()), Listing.NOW)), Optional.empty());
 
     assertThat(HealthOutput.line(service.health())).contains("last failure 2026-03-01T12:00:00Z");
     assertThat(HealthOutput.full(service.health())).contains("last failure  2026-03-01T12:00:00Z");
-    assertThat(ElectionMetrics.of(overview, JobMonitor.JobOverview.NONE, "").toString())
+    assertThat(metrics(service))
         .contains("failure_timestamp_seconds{election=\"outbox\"} " + Listing.NOW.getEpochSecond());
+  }
+
+  private static String metrics(Listing listing) {
+    var report = HealthReport.of(List.of(listing.listed()), Listing.NOW);
+    var overview = new ElectionMonitor.Overview(Optional.of(report), Optional.empty());
+    return ElectionMetrics.of(overview, JobMonitor.JobOverview.NONE, "").toString();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          java.lang.IllegalStateException: no account for Miller       | IllegalStateException
+          java.lang.NullPointerException                               | NullPointerException
+          com.shop.Declined: Miller                                    | Declined
+          a.BatchException: Miller; caused by a.S3Exception: Miller    | S3Exception
+          java.lang.RuntimeException: java.io.IOException: Miller      | IOException
+          PSQLException: ERROR: Miller; in DataException: Miller       | PSQLException
+          Shard 3 failed: HttpException$BadGateway: Miller             | HttpException$BadGateway
+          KeyError: Miller                                             | KeyError
+          Error: Miller (Miller)                                       | Error
+          could not fence: exit code 7: Miller                         | exit code 7
+          Miller: not found                                            | other
+          anna.Miller: not found                                       | other
+          no account for MillerError                                   | other
+          """)
+  void theExporterNamesAnErrorsClassAndNothingOfItsMessage(String error, String cause) {
+    Listing service = new Listing("a").ended(EndReason.RESIGNED, Duration.ZERO, "error: " + error);
+
+    assertThat(metrics(service)).contains("cause=\"" + cause + "\"").doesNotContain("Miller");
+  }
+
+  @Test
+  void theExporterNamesAFailedCommandsExitCode() {
+    String record =
+        "[job every=3600000 bad=%s,5,3,FAILED, tries=1,%1$s]".formatted(Listing.NOW.toEpochMilli());
+
+    assertThat(metrics(new Listing("a").ended(EndReason.RESIGNED, Duration.ZERO, record)))
+        .contains("cause=\"exit code 3\"");
   }
 
   @Test

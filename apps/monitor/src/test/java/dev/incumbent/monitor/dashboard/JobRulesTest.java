@@ -118,6 +118,16 @@ class JobRulesTest {
   }
 
   @Test
+  void anErrorExplainsAnOverdueJobOnlyWhileItKeepsTheRunFromStarting() {
+    Listing earlier = election().ended(EndReason.PROMOTION_FAILED, ofMinutes(9), "read-only");
+    assertThat(concerns(job(HOURLY, ofMinutes(5), false, null), earlier).getFirst().detail())
+        .isEqualTo("No replica is running it.");
+    RunRecord waiting = run(RunState.RETRYING, ofMinutes(4), 1);
+    assertThat(concerns(job(HOURLY, ofHours(3), false, waiting), election()).getFirst().detail())
+        .startsWith("An error keeps the job from running. Last error: xxx");
+  }
+
+  @Test
   void aCommandWithAnUnknownTimeZoneIsUnreadable() {
     String record = "[job cron=1,%s,0_*_*_*_*]";
     Listing known = new Listing("a").ended(EndReason.RESIGNED, ZERO, record.formatted("UTC"));

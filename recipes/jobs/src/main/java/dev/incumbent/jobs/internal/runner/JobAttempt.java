@@ -7,6 +7,7 @@ import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.JobTask;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.JobSettings;
+import dev.incumbent.jobs.internal.schedule.JobCodec;
 import dev.incumbent.jobs.internal.schedule.JobOptions;
 import dev.incumbent.jobs.internal.schedule.RepeatRule.End;
 import dev.incumbent.threads.internal.Daemon;
@@ -255,7 +256,7 @@ public final class JobAttempt {
               RemoteWorker.isInterruption(error) ? stop : End.FAILED, JobReporter.describe(error));
       case TIMED_OUT -> {
         Duration timeout = options.timeout().orElseThrow();
-        yield new Cause(End.TIMED_OUT, "The attempt exceeded its timeout of " + timeout + ".");
+        yield new Cause(End.TIMED_OUT, JobCodec.TIMED_OUT + timeout + ".");
       }
       case STOPPED, RETURNED_EARLY -> {
         String by = shuttingDown ? "a shutdown" : "the end of its leadership";

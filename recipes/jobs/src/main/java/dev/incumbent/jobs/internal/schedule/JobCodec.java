@@ -39,6 +39,9 @@ public final class JobCodec {
   /** The length of the column {@code detail}. */
   public static final int MAX_DETAIL = 1_000;
 
+  /** Starts the {@code detail} of an attempt that timed out, which has no state of its own. */
+  public static final String TIMED_OUT = "The attempt exceeded its timeout of ";
+
   private static final String ADJUSTED = " adjusted for DST";
 
   /**
