@@ -45,6 +45,7 @@ public final class Agent {
     LeaderLookups leaders = new LeaderLookups(agent);
     Runnable sweep =
         () -> {
+          agent.overload().swept();
           candidacies.sweep();
           leaders.sweep();
           logOutage();

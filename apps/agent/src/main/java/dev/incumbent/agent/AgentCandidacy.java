@@ -22,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -48,6 +49,9 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
   private long lookedUpNanos = System.nanoTime();
   private boolean isRevoking;
 
+  /** When the latest reply was built, or when its long poll was to end if that is earlier. */
+  private long replyDueNanos = System.nanoTime();
+
   /** Why the work makes no progress, by the latest poll. Volatile, to be read under any lock. */
   private volatile Optional<String> stall = Optional.empty();
 
@@ -58,7 +62,9 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
     this.agent = agent;
     this.request = request;
     candidate = request.newCandidate();
-    remote = new RemoteCandidacy(System::nanoTime, agent.timeoutNanos());
+    BooleanSupplier isOverloaded =
+        request.job().isPresent() ? agent.overload()::isActive : () -> false;
+    remote = new RemoteCandidacy(System::nanoTime, agent.timeoutNanos(), isOverloaded);
     polls = new LongPolls(agent.timer());
   }
 
@@ -178,25 +184,28 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
   /** Applies a call of the application, and returns its reply. */
   synchronized JsonObject call(Consumer<RemoteCandidacy> change) {
     long arrivalNanos = remote.heartbeat();
+    replyDueNanos = arrivalNanos;
     change.accept(remote);
     return reply(arrivalNanos);
   }
 
   /** Replies once the state differs from {@code known}, or the wait is over. */
   synchronized CompletionStage<JsonObject> poll(Optional<State> known, long waitNanos) {
+    agent.overload().polled(System.nanoTime() - replyDueNanos);
     long arrivalNanos = remote.heartbeat();
+    long limitNanos = Math.min(waitNanos, remote.maxWaitNanos());
+    replyDueNanos = arrivalNanos + limitNanos;
     if (!known.equals(Optional.of(refresh()))) {
       return CompletableFuture.completedStage(reply(arrivalNanos));
     }
     if (polls.size() >= MAX_POLLS) {
       throw ApiException.tooMany("requests are waiting for this candidacy", MAX_POLLS);
     }
-    return polls
-        .await(Math.min(waitNanos, remote.maxWaitNanos()))
-        .thenApplyAsync(_ -> reply(arrivalNanos), agent.replies());
+    return polls.await(limitNanos).thenApplyAsync(_ -> reply(arrivalNanos), agent.replies());
   }
 
   private synchronized JsonObject reply(long arrivalNanos) {
+    replyDueNanos += Math.min(0, System.nanoTime() - replyDueNanos);
     RemoteCandidacy.Status status = remote.report(arrivalNanos);
     refresh();
     JsonObject reply = new JsonObject();

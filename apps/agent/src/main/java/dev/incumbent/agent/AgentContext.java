@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.LongAdder;
  * @param grace how long work that the agent stops has to confirm
  * @param replies builds and sends the replies to long polls
  * @param workers runs what waits for a store, so that it delays no heartbeat
+ * @param registrations starts candidacies, which wait for each other, so that no heartbeat does
  * @param losses counts the leaderships that ended before the application confirmed
  */
 record AgentContext(
@@ -27,6 +28,8 @@ record AgentContext(
     ScheduledExecutorService timer,
     Executor replies,
     Executor workers,
+    Executor registrations,
+    Overload overload,
     AgentRejections rejections,
     IdleLimits idleLimits,
     LongAdder grants,
@@ -48,6 +51,8 @@ record AgentContext(
         Daemon.readyTimer(it -> Daemon.thread("incumbent-agent-timer", it)),
         Daemon.pool(THREADS, it -> Daemon.thread("incumbent-agent-reply", it)),
         Daemon.pool(THREADS, it -> Daemon.thread("incumbent-agent-worker", it)),
+        Daemon.pool(1, it -> Daemon.thread("incumbent-agent-registration", it)),
+        new Overload(System::nanoTime, timings.deadlineNanos(0) / 2),
         rejections,
         new IdleLimits(output),
         new LongAdder(),

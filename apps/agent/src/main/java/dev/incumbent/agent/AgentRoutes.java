@@ -32,8 +32,9 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
   List<Endpoint> endpoints() {
     String candidacy = "/v1/candidacies/{id}";
     return List.of(
-        page("POST", "/v1/candidacies", it -> join("campaign", () -> CampaignRequest.of(it))),
-        page(
+        new Endpoint(
+            "POST", "/v1/candidacies", it -> join("campaign", () -> CampaignRequest.of(it))),
+        new Endpoint(
             "POST",
             "/v1/workers",
             it -> join("worker", () -> JobRequest.parse(it, candidacies.fences()))),
@@ -55,7 +56,11 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
     return new Endpoint(method, path, page.andThen(CompletableFuture::completedStage));
   }
 
-  private HttpPage join(String kind, Supplier<CampaignRequest> request) {
+  private CompletionStage<HttpPage> join(String kind, Supplier<CampaignRequest> request) {
+    return CompletableFuture.supplyAsync(() -> register(kind, request), agent.registrations());
+  }
+
+  private HttpPage register(String kind, Supplier<CampaignRequest> request) {
     try {
       return ok(candidacies.campaign(request.get()).call(_ -> {}));
     } catch (IllegalArgumentException e) {

@@ -6,19 +6,24 @@ import dev.incumbent.time.MonotonicClock;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what an application in another process is told about its candidacy, and when its
  * leadership may be released.
  *
- * <p>Guarantees: A-1 to A-3, and A-6. It has no thread or timer, and every query checks the clock.
+ * <p>Guarantees: A-1 to A-3, A-6 and A-10. It has no thread or timer, and every query checks the
+ * clock.
  *
  * <p>Not thread-safe.
  */
 final class RemoteCandidacy {
   /** How long an announced grant waits for the application's next call, unless it is busy. */
   static final long FETCH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** How long an overloaded agent waits for the call of a worker that has no attempt. */
+  static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   enum State {
     STANDBY,
@@ -68,6 +73,7 @@ final class RemoteCandidacy {
 
   private final MonotonicClock clock;
   private final long minTimeoutNanos;
+  private final BooleanSupplier isOverloaded;
   private long leaseNanos;
   private long gapNanos;
   private long heartbeatNanos;
@@ -80,14 +86,20 @@ final class RemoteCandidacy {
   private long announcedNanos;
   private boolean isWithheld;
   private boolean isBusy;
+
+  /** Whether the agent has been overloaded since the latest call. */
+  private boolean isPatient;
+
   private @Nullable Reason stopping;
   private @Nullable Reason end;
 
   /**
    * @param minTimeoutNanos how long one call keeps the candidacy alive, unless it holds a
    *     leadership with a longer lease
+   * @param isOverloaded whether a call may be late although the application is healthy
    */
-  RemoteCandidacy(MonotonicClock clock, long minTimeoutNanos) {
+  RemoteCandidacy(MonotonicClock clock, long minTimeoutNanos, BooleanSupplier isOverloaded) {
+    this.isOverloaded = isOverloaded;
     this.clock = clock;
     this.minTimeoutNanos = minTimeoutNanos;
     heartbeatNanos = clock.nanos();
@@ -133,6 +145,7 @@ final class RemoteCandidacy {
   long heartbeat() {
     check();
     heartbeatNanos = clock.nanos();
+    isPatient = isOverloaded.getAsBoolean();
     if (end == null) {
       gapNanos = held == null ? gapNanos : heartbeatNanos - validCallNanos;
       validCallNanos = heartbeatNanos;
@@ -168,8 +181,18 @@ final class RemoteCandidacy {
 
   /** How long a long poll may wait. A longer lease is kept in reserve for the application. */
   long maxWaitNanos() {
-    return Math.min(minTimeoutNanos, held == null ? minTimeoutNanos : held.remaining().toNanos())
+    return (held == null
+            ? maxSilenceNanos()
+            : Math.min(minTimeoutNanos, held.remaining().toNanos()))
         / 3;
+  }
+
+  /** No work can be running before a grant is fetched, so until then a longer silence is safe. */
+  private long maxSilenceNanos() {
+    long nanos = held == null ? minTimeoutNanos : timeoutNanos();
+    return isPatient && (held == null || !fetched.isDone())
+        ? Math.max(nanos, PATIENCE_NANOS)
+        : nanos;
   }
 
   /** Builds a reply. From here on, the application may be working under the leadership in it. */
@@ -295,10 +318,14 @@ final class RemoteCandidacy {
       leaseNanos = Math.max(leaseNanos, held.remaining().toNanos());
       held.stopSignal().cause().map(RemoteCandidacy::reasonOf).ifPresent(this::stop);
     }
-    if (clock.nanos() - heartbeatNanos >= (held == null ? minTimeoutNanos : timeoutNanos())) {
+    // The clock is read first, so that a stall between the two readings counts as an overload.
+    long nowNanos = clock.nanos();
+    isPatient |= isOverloaded.getAsBoolean();
+    if (nowNanos - heartbeatNanos >= maxSilenceNanos()) {
       end(Reason.NO_HEARTBEAT);
     }
-    if (!isBusy && !fetched.isDone() && clock.nanos() - announcedNanos >= FETCH_NANOS) {
+    long fetchNanos = isBusy || isPatient ? timeoutNanos() : FETCH_NANOS;
+    if (!fetched.isDone() && nowNanos - announcedNanos >= fetchNanos) {
       end(Reason.NOT_FETCHED);
     }
     if (isShuttingDown && held == null) {

@@ -24,7 +24,12 @@ class RemoteCandidacyTest {
 
   private long now = -500;
   private long lease = TIMEOUT;
-  private RemoteCandidacy remote = new RemoteCandidacy(() -> now, TIMEOUT);
+  private boolean isOverloaded;
+  private RemoteCandidacy remote = newRemote(TIMEOUT);
+
+  private RemoteCandidacy newRemote(long timeoutNanos) {
+    return new RemoteCandidacy(() -> now, timeoutNanos, () -> isOverloaded);
+  }
 
   /** A leadership whose lease the test moves. */
   private final class Grant {
@@ -248,7 +253,7 @@ class RemoteCandidacyTest {
 
   @Test
   void a6_releasesAGrantThatIsNotFetchedWithinASecond() {
-    remote = new RemoteCandidacy(() -> now, 5 * RemoteCandidacy.FETCH_NANOS);
+    remote = newRemote(5 * RemoteCandidacy.FETCH_NANOS);
     Grant grant = new Grant(1);
     grant.deadline += 5 * RemoteCandidacy.FETCH_NANOS;
     CompletableFuture<Boolean> fetched = remote.announce();
@@ -265,7 +270,7 @@ class RemoteCandidacyTest {
   @Test
   void a6_waitsForABusyWorkerUntilItFetchesPromptly() {
     long second = RemoteCandidacy.FETCH_NANOS;
-    remote = new RemoteCandidacy(() -> now, 5 * second);
+    remote = newRemote(5 * second);
     remote.assumeBusy();
 
     assertThat(fetchesAfter(1, 5 * second - 1)).isTrue();
@@ -289,10 +294,50 @@ class RemoteCandidacyTest {
 
   @Test
   void a6_releasesABusyWorkersGrantAfterTheHeartbeatTimeout() {
-    remote = new RemoteCandidacy(() -> now, 5 * RemoteCandidacy.FETCH_NANOS);
+    remote = newRemote(5 * RemoteCandidacy.FETCH_NANOS);
     remote.assumeBusy();
 
     assertThat(fetchesAfter(1, 5 * RemoteCandidacy.FETCH_NANOS)).isFalse();
+    assertLost(Reason.NO_HEARTBEAT);
+  }
+
+  @Test
+  void a10_anIdleWorkerGetsAMinuteEvenIfTheOverloadEndsDuringItsLongPoll() {
+    isOverloaded = true;
+    remote.heartbeat();
+    assertThat(remote.maxWaitNanos()).isEqualTo(RemoteCandidacy.PATIENCE_NANOS / 3);
+    isOverloaded = false;
+    now += RemoteCandidacy.PATIENCE_NANOS - 1;
+    assertThat(call().state()).isEqualTo(State.STANDBY);
+
+    now += TIMEOUT;
+    assertLost(Reason.NO_HEARTBEAT);
+  }
+
+  @Test
+  void a10_aDeadWorkerEndsDuringAnOverload() {
+    isOverloaded = true;
+    now += RemoteCandidacy.PATIENCE_NANOS;
+    assertLost(Reason.NO_HEARTBEAT);
+  }
+
+  @Test
+  void a10_anOfferWaitsForTheJobsTimeoutFromWhenItIsMade() {
+    lease = 5 * RemoteCandidacy.FETCH_NANOS;
+    isOverloaded = true;
+    now += 2 * lease;
+
+    assertThat(fetchesAfter(1, lease - 1)).isTrue();
+    assertThat(fetchesAfter(2, lease)).isFalse();
+    assertLost(Reason.NOT_FETCHED);
+  }
+
+  @Test
+  void a10_anAttemptKeepsItsTimeout() {
+    isOverloaded = true;
+    Grant grant = lead(1);
+    grant.deadline += TIMEOUT;
+    now += TIMEOUT;
     assertLost(Reason.NO_HEARTBEAT);
   }
 
@@ -329,7 +374,8 @@ class RemoteCandidacyTest {
   void a1_a3_noOrderOfEventsReleasesUnconfirmedWorkOrOutlastsTheLease() {
     int releasedAfterWork = 0;
     for (int seed = 0; seed < 2_000; seed++) {
-      remote = new RemoteCandidacy(() -> now, TIMEOUT);
+      remote = newRemote(TIMEOUT);
+      isOverloaded = seed % 2 == 0;
       releasedAfterWork += play(new Random(seed), "seed " + seed);
     }
     assertThat(releasedAfterWork).isGreaterThan(100);

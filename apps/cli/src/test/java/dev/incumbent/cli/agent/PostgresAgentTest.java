@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -269,6 +270,22 @@ final class PostgresAgentTest extends AgentDatabaseContract {
 
     agent.await(worker(agent, "dead", ""), "leading");
     awaitRow("dead", "running 1 0");
+  }
+
+  @Test
+  void a10_keepsASilentWorkerButNoServiceWhileManyPollsAreLate() {
+    AgentProcess own = start("--ttl=5s", "--grace=0s");
+    List<String> slow = IntStream.range(0, 60).mapToObj(_ -> worker(own, "slow", "")).toList();
+    long startNanos = System.nanoTime();
+    Await.until(() -> System.nanoTime() - startNanos > Duration.ofMillis(250).toNanos());
+    slow.forEach(it -> own.send("GET", it, "").join());
+
+    String silent = worker(own, "silent", "");
+    own.campaign("{'election':'silent'}");
+
+    Await.until(() -> own.output().contains("in 'silent': lost"));
+    assertThat(own.get(silent).get("state").getAsString()).isEqualTo("standby");
+    own.child().signal("KILL");
   }
 
   @Test
