@@ -9,8 +9,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
+	"net/url"
 	"os"
+	"os/user"
+	"path/filepath"
 	"strings"
 	"time"
 	"unicode"
@@ -103,6 +107,8 @@ func (c Client) call(ctx context.Context, path string, body any, timeout time.Du
 	case status == http.StatusOK:
 		err = json.Unmarshal(text, &r)
 		return r, err
+	case status == http.StatusUnauthorized && request.Header.Get("Authorization") != c.Agent.authorization(request.URL):
+		return c.call(ctx, path, body, timeout) // The agent has just created its token.
 	case status == http.StatusTooManyRequests || status >= 500:
 		return reply{}, errors.New(messageOf(text))
 	default:
@@ -140,15 +146,40 @@ func (a Agent) newRequest(ctx context.Context, path string, body any) (*http.Req
 	if campaign, ok := body.(campaignRequest); ok && campaign.isLock {
 		request.Header.Set("Incumbent-Lock", "true")
 	}
-	token := firstNonEmpty(a.Token, os.Getenv("INCUMBENT_AGENT_TOKEN"))
-	token = strings.TrimSpace(strings.TrimPrefix(token, "\ufeff"))
-	if strings.IndexFunc(token, unicode.IsControl) >= 0 {
+	authorization := a.authorization(request.URL)
+	if strings.IndexFunc(authorization, unicode.IsControl) >= 0 {
 		return nil, &Error{0, "the agent's token has a control character; use a single line"}
 	}
-	if token != "" {
-		request.Header.Set("Authorization", "Bearer "+token)
+	if authorization != "" {
+		request.Header.Set("Authorization", authorization)
 	}
 	return request, nil
+}
+
+// authorization returns the value of that header, which is empty without a token.
+func (a Agent) authorization(address *url.URL) string {
+	token := firstNonEmpty(a.Token, os.Getenv("INCUMBENT_AGENT_TOKEN"))
+	if host := address.Hostname(); token == "" && (host == "localhost" || net.ParseIP(host).IsLoopback()) {
+		token = readDefaultToken(firstNonEmpty(address.Port(), "80"))
+	}
+	if token = strings.TrimSpace(strings.TrimPrefix(token, "\ufeff")); token == "" {
+		return ""
+	}
+	return "Bearer " + token
+}
+
+// readDefaultToken reads the file for each call, because the agent may start after this process.
+func readDefaultToken(port string) string {
+	home, err := os.UserHomeDir()
+	if err != nil { // A service may have no $HOME.
+		current, err := user.Current()
+		if err != nil {
+			return ""
+		}
+		home = current.HomeDir
+	}
+	token, _ := os.ReadFile(filepath.Join(home, ".incumbent", "agent-"+port+".token"))
+	return string(token)
 }
 
 func messageOf(body []byte) string {

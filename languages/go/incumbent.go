@@ -48,8 +48,12 @@ type Logger interface {
 // Agent is the address and token of an agent. The zero value is ready to use. Its methods are those
 // of a [Client] with the default options.
 type Agent struct {
-	URL   string // by default $INCUMBENT_AGENT, or else http://127.0.0.1:7460
-	Token string // the content of the agent's --token-file, by default $INCUMBENT_AGENT_TOKEN
+	// URL is by default $INCUMBENT_AGENT, or else http://127.0.0.1:7460.
+	URL string
+
+	// Token is the content of the agent's --token-file. By default it is $INCUMBENT_AGENT_TOKEN, or
+	// else on loopback the token in ~/.incumbent/agent-PORT.token.
+	Token string
 }
 
 // Serve calls [Client.Serve].

@@ -6,7 +6,9 @@
 import * as http from "node:http";
 import * as https from "node:https";
 import { format } from "node:util";
+import { homedir } from "node:os";
 import { randomUUID } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { text as readText } from "node:stream/consumers";
 
 /**
@@ -14,7 +16,7 @@ import { text as readText } from "node:stream/consumers";
  * @property {string | undefined} [url] by default $INCUMBENT_AGENT, or else
  *   http://127.0.0.1:7460
  * @property {string | undefined} [token] the content of its --token-file, by default
- *   $INCUMBENT_AGENT_TOKEN
+ *   $INCUMBENT_AGENT_TOKEN, or else on loopback the token in ~/.incumbent/agent-PORT.token
  * @property {Logger | undefined} [logger] by default the console
  * @property {number | undefined} [shutdownTimeoutMillis] how long a running job may continue after
  *   `stop` or SIGTERM before its signal is aborted: 0 to 1 day, by default 8 s
@@ -272,6 +274,9 @@ const HEALTH_PATH = "/health";
 const IDLE_CONNECTION_MILLIS = 4000;
 const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1?\]|\[::ffff:7f..:.+\])$/;
 
+/** The names that need no DNS, which could point elsewhere. */
+const LITERAL_LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/;
+
 /**
  * @callback Sender
  * @param {string} url
@@ -284,8 +289,7 @@ class Http {
   #url;
   #log;
   #send;
-  /** @type {Record<string, string>} */
-  #headers = { "Content-Type": "application/json" };
+  #token;
 
   /**
    * @param {string} url
@@ -301,8 +305,10 @@ class Http {
     }
     this.#url = new URL(".", url.replace(/\/?$/, "/")).href.slice(0, -1);
     this.#log = log;
-    this.#send = LOOPBACK.test(new URL(url).hostname) ? directSender(url) : sendWithFetch;
-    if (token) this.#headers["Authorization"] = `Bearer ${token.trim()}`;
+    const { hostname, port } = new URL(url);
+    this.#send = LOOPBACK.test(hostname) ? directSender(url) : sendWithFetch;
+    const hasDefault = !token && LITERAL_LOOPBACK.test(hostname);
+    this.#token = hasDefault ? () => readDefaultToken(port || "80") : () => token.trim();
   }
 
   /**
@@ -343,14 +349,21 @@ class Http {
     const timer = setTimeout(abort, millis);
     signal?.addEventListener("abort", abort);
     const request = body ? { method: "POST", body: JSON.stringify(body) } : {};
+    const token = this.#token();
+    /** @type {Record<string, string>} */
+    const authorization = token ? { Authorization: `Bearer ${token}` } : {};
     const clocks = { sent: performance.now(), sentWall: Date.now() };
     try {
       const options = {
         ...request,
-        headers: { ...this.#headers, ...headers },
+        headers: { "Content-Type": "application/json", ...authorization, ...headers },
         signal: call.signal,
       };
       const { status, text } = await this.#send(this.#url + (isApi ? "/v1" : "") + path, options);
+      if (status === 401 && token !== this.#token()) {
+        // The agent has just created its token.
+        return await this.call(path, body, millis, signal, headers);
+      }
       if (status < 200 || status > 299) throw new AgentError(status, messageOf(text));
       return { ...(isApi ? JSON.parse(text) : {}), ...clocks };
     } catch (error) {
@@ -361,6 +374,21 @@ class Http {
       clearTimeout(timer);
       signal?.removeEventListener("abort", abort);
     }
+  }
+}
+
+/**
+ * Reads the file for each call, because the agent may start after this process. It blocks, because
+ * a heartbeat must not wait behind the application's work in the thread pool.
+ *
+ * @param {string} port
+ */
+function readDefaultToken(port) {
+  try {
+    const token = readFileSync(`${homedir()}/.incumbent/agent-${port}.token`, "utf8").trim();
+    return /^[!-~]+$/.test(token) ? token : "";
+  } catch {
+    return "";
   }
 }
 

@@ -33,6 +33,7 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from functools import partial
 from http.client import HTTPException
+from pathlib import Path
 from types import TracebackType
 from typing import Any, Literal, Protocol, TypeVar
 
@@ -1077,6 +1078,7 @@ def _mysql_code(error: BaseException | None) -> object:
 # The agent is never behind the environment's proxy.
 _OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 _QUIET_SECONDS = 60.0
+_LOOPBACK = re.compile(r"localhost|127(\.[0-9]{1,3}){3}|::1")
 # It is outside the versioned API, and its reply is not JSON.
 HEALTH_PATH = "/health"
 
@@ -1102,6 +1104,16 @@ class Http:
                 raise ValueError("The agent's token has a control character. Use a single line.")
             self._headers["Authorization"] = "Bearer " + token
 
+    def _default_token(self) -> str:
+        """Reads the file for each call, because the agent may start after this process."""
+        url = urllib.parse.urlsplit(self._url)
+        if "Authorization" not in self._headers and _LOOPBACK.fullmatch(url.hostname or ""):
+            with suppress(OSError, RuntimeError, ValueError):
+                file = Path.home() / ".incumbent" / f"agent-{url.port or 80}.token"
+                if re.fullmatch("[!-~]+", token := file.read_text("ascii").strip()):
+                    return token
+        return ""
+
     def is_news(self, problem: str) -> bool:
         """True once a minute for a problem, of which every service and job may hear.
 
@@ -1124,6 +1136,8 @@ class Http:
         url = self._url + ("/v1" if is_api else "") + path
         data = None if body is None else json.dumps(body).encode()
         request = urllib.request.Request(url, data, self._headers | (headers or {}))
+        if token := self._default_token():
+            request.add_unredirected_header("Authorization", "Bearer " + token)
         sent, sent_wall = time.monotonic(), time.time()
         try:
             try:
@@ -1133,6 +1147,8 @@ class Http:
                 with error:
                     message = _message(error.read().decode())
                 if error.code == 401:
+                    if token != self._default_token():  # The agent has just created it.
+                        return self.call(path, body, timeout, headers)
                     message += " (as $INCUMBENT_AGENT_TOKEN, or with Agent(token=...))"
                 raise AgentError(error.code, message) from None
         except (OSError, HTTPException, ValueError) as error:
@@ -2121,8 +2137,9 @@ class Agent:
     """The agent at `url`, and the services and jobs that this process runs through it.
 
     `url` defaults to $INCUMBENT_AGENT, or else http://127.0.0.1:7460. `token` is the content of
-    the agent's --token-file, by default $INCUMBENT_AGENT_TOKEN. An `async def` function is
-    cancelled `cancel_after` seconds after it was asked to stop, or when its lease ends.
+    the agent's --token-file, by default $INCUMBENT_AGENT_TOKEN, or else on loopback the token in
+    ~/.incumbent/agent-PORT.token. An `async def` function is cancelled `cancel_after` seconds after
+    it was asked to stop, or when its lease ends.
 
     `shutdown_timeout` is how many seconds running attempts may take to finish after SIGTERM, `stop`
     or the interpreter's exit, from 0 to a day. `should_stop` is true meanwhile. An attempt that

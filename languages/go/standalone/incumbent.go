@@ -19,9 +19,12 @@ import (
 	"io"
 	"log"
 	"math"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
+	"os/user"
+	"path/filepath"
 	"reflect"
 	"regexp"
 	"runtime/debug"
@@ -655,6 +658,8 @@ func (c Client) call(ctx context.Context, path string, body any, timeout time.Du
 	case status == http.StatusOK:
 		err = json.Unmarshal(text, &r)
 		return r, err
+	case status == http.StatusUnauthorized && request.Header.Get("Authorization") != c.Agent.authorization(request.URL):
+		return c.call(ctx, path, body, timeout) // The agent has just created its token.
 	case status == http.StatusTooManyRequests || status >= 500:
 		return reply{}, errors.New(messageOf(text))
 	default:
@@ -692,15 +697,40 @@ func (a Agent) newRequest(ctx context.Context, path string, body any) (*http.Req
 	if campaign, ok := body.(campaignRequest); ok && campaign.isLock {
 		request.Header.Set("Incumbent-Lock", "true")
 	}
-	token := firstNonEmpty(a.Token, os.Getenv("INCUMBENT_AGENT_TOKEN"))
-	token = strings.TrimSpace(strings.TrimPrefix(token, "\ufeff"))
-	if strings.IndexFunc(token, unicode.IsControl) >= 0 {
+	authorization := a.authorization(request.URL)
+	if strings.IndexFunc(authorization, unicode.IsControl) >= 0 {
 		return nil, &Error{0, "the agent's token has a control character; use a single line"}
 	}
-	if token != "" {
-		request.Header.Set("Authorization", "Bearer "+token)
+	if authorization != "" {
+		request.Header.Set("Authorization", authorization)
 	}
 	return request, nil
+}
+
+// authorization returns the value of that header, which is empty without a token.
+func (a Agent) authorization(address *url.URL) string {
+	token := firstNonEmpty(a.Token, os.Getenv("INCUMBENT_AGENT_TOKEN"))
+	if host := address.Hostname(); token == "" && (host == "localhost" || net.ParseIP(host).IsLoopback()) {
+		token = readDefaultToken(firstNonEmpty(address.Port(), "80"))
+	}
+	if token = strings.TrimSpace(strings.TrimPrefix(token, "\ufeff")); token == "" {
+		return ""
+	}
+	return "Bearer " + token
+}
+
+// readDefaultToken reads the file for each call, because the agent may start after this process.
+func readDefaultToken(port string) string {
+	home, err := os.UserHomeDir()
+	if err != nil { // A service may have no $HOME.
+		current, err := user.Current()
+		if err != nil {
+			return ""
+		}
+		home = current.HomeDir
+	}
+	token, _ := os.ReadFile(filepath.Join(home, ".incumbent", "agent-"+port+".token"))
+	return string(token)
 }
 
 func messageOf(body []byte) string {
@@ -755,8 +785,12 @@ type Logger interface {
 // Agent is the address and token of an agent. The zero value is ready to use. Its methods are those
 // of a [Client] with the default options.
 type Agent struct {
-	URL   string // by default $INCUMBENT_AGENT, or else http://127.0.0.1:7460
-	Token string // the content of the agent's --token-file, by default $INCUMBENT_AGENT_TOKEN
+	// URL is by default $INCUMBENT_AGENT, or else http://127.0.0.1:7460.
+	URL string
+
+	// Token is the content of the agent's --token-file. By default it is $INCUMBENT_AGENT_TOKEN, or
+	// else on loopback the token in ~/.incumbent/agent-PORT.token.
+	Token string
 }
 
 // Serve calls [Client.Serve].

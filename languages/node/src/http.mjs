@@ -1,5 +1,7 @@
+import { readFileSync } from "node:fs";
 import * as http from "node:http";
 import * as https from "node:https";
+import { homedir } from "node:os";
 import { text as readText } from "node:stream/consumers";
 import { AgentError, describe } from "./errors.mjs";
 import { RETRY_MILLIS, sleep } from "./time.mjs";
@@ -16,6 +18,9 @@ export const HEALTH_PATH = "/health";
 const IDLE_CONNECTION_MILLIS = 4000;
 const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1?\]|\[::ffff:7f..:.+\])$/;
 
+/** The names that need no DNS, which could point elsewhere. */
+const LITERAL_LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/;
+
 /**
  * @callback Sender
  * @param {string} url
@@ -28,8 +33,7 @@ export class Http {
   #url;
   #log;
   #send;
-  /** @type {Record<string, string>} */
-  #headers = { "Content-Type": "application/json" };
+  #token;
 
   /**
    * @param {string} url
@@ -45,8 +49,10 @@ export class Http {
     }
     this.#url = new URL(".", url.replace(/\/?$/, "/")).href.slice(0, -1);
     this.#log = log;
-    this.#send = LOOPBACK.test(new URL(url).hostname) ? directSender(url) : sendWithFetch;
-    if (token) this.#headers["Authorization"] = `Bearer ${token.trim()}`;
+    const { hostname, port } = new URL(url);
+    this.#send = LOOPBACK.test(hostname) ? directSender(url) : sendWithFetch;
+    const hasDefault = !token && LITERAL_LOOPBACK.test(hostname);
+    this.#token = hasDefault ? () => readDefaultToken(port || "80") : () => token.trim();
   }
 
   /**
@@ -87,14 +93,21 @@ export class Http {
     const timer = setTimeout(abort, millis);
     signal?.addEventListener("abort", abort);
     const request = body ? { method: "POST", body: JSON.stringify(body) } : {};
+    const token = this.#token();
+    /** @type {Record<string, string>} */
+    const authorization = token ? { Authorization: `Bearer ${token}` } : {};
     const clocks = { sent: performance.now(), sentWall: Date.now() };
     try {
       const options = {
         ...request,
-        headers: { ...this.#headers, ...headers },
+        headers: { "Content-Type": "application/json", ...authorization, ...headers },
         signal: call.signal,
       };
       const { status, text } = await this.#send(this.#url + (isApi ? "/v1" : "") + path, options);
+      if (status === 401 && token !== this.#token()) {
+        // The agent has just created its token.
+        return await this.call(path, body, millis, signal, headers);
+      }
       if (status < 200 || status > 299) throw new AgentError(status, messageOf(text));
       return { ...(isApi ? JSON.parse(text) : {}), ...clocks };
     } catch (error) {
@@ -105,6 +118,21 @@ export class Http {
       clearTimeout(timer);
       signal?.removeEventListener("abort", abort);
     }
+  }
+}
+
+/**
+ * Reads the file for each call, because the agent may start after this process. It blocks, because
+ * a heartbeat must not wait behind the application's work in the thread pool.
+ *
+ * @param {string} port
+ */
+function readDefaultToken(port) {
+  try {
+    const token = readFileSync(`${homedir()}/.incumbent/agent-${port}.token`, "utf8").trim();
+    return /^[!-~]+$/.test(token) ? token : "";
+  } catch {
+    return "";
   }
 }
 

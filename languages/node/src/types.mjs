@@ -3,7 +3,7 @@
  * @property {string | undefined} [url] by default $INCUMBENT_AGENT, or else
  *   http://127.0.0.1:7460
  * @property {string | undefined} [token] the content of its --token-file, by default
- *   $INCUMBENT_AGENT_TOKEN
+ *   $INCUMBENT_AGENT_TOKEN, or else on loopback the token in ~/.incumbent/agent-PORT.token
  * @property {Logger | undefined} [logger] by default the console
  * @property {number | undefined} [shutdownTimeoutMillis] how long a running job may continue after
  *   `stop` or SIGTERM before its signal is aborted: 0 to 1 day, by default 8 s

@@ -34,8 +34,9 @@ class Agent:
     """The agent at `url`, and the services and jobs that this process runs through it.
 
     `url` defaults to $INCUMBENT_AGENT, or else http://127.0.0.1:7460. `token` is the content of
-    the agent's --token-file, by default $INCUMBENT_AGENT_TOKEN. An `async def` function is
-    cancelled `cancel_after` seconds after it was asked to stop, or when its lease ends.
+    the agent's --token-file, by default $INCUMBENT_AGENT_TOKEN, or else on loopback the token in
+    ~/.incumbent/agent-PORT.token. An `async def` function is cancelled `cancel_after` seconds after
+    it was asked to stop, or when its lease ends.
 
     `shutdown_timeout` is how many seconds running attempts may take to finish after SIGTERM, `stop`
     or the interpreter's exit, from 0 to a day. `should_stop` is true meanwhile. An attempt that

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 import urllib.error
 import urllib.parse
@@ -10,6 +11,7 @@ import urllib.request
 from contextlib import suppress
 from dataclasses import dataclass
 from http.client import HTTPException
+from pathlib import Path
 
 from ._common import Json
 from ._errors import AgentError
@@ -17,6 +19,7 @@ from ._errors import AgentError
 # The agent is never behind the environment's proxy.
 _OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 _QUIET_SECONDS = 60.0
+_LOOPBACK = re.compile(r"localhost|127(\.[0-9]{1,3}){3}|::1")
 # It is outside the versioned API, and its reply is not JSON.
 HEALTH_PATH = "/health"
 
@@ -42,6 +45,16 @@ class Http:
                 raise ValueError("The agent's token has a control character. Use a single line.")
             self._headers["Authorization"] = "Bearer " + token
 
+    def _default_token(self) -> str:
+        """Reads the file for each call, because the agent may start after this process."""
+        url = urllib.parse.urlsplit(self._url)
+        if "Authorization" not in self._headers and _LOOPBACK.fullmatch(url.hostname or ""):
+            with suppress(OSError, RuntimeError, ValueError):
+                file = Path.home() / ".incumbent" / f"agent-{url.port or 80}.token"
+                if re.fullmatch("[!-~]+", token := file.read_text("ascii").strip()):
+                    return token
+        return ""
+
     def is_news(self, problem: str) -> bool:
         """True once a minute for a problem, of which every service and job may hear.
 
@@ -64,6 +77,8 @@ class Http:
         url = self._url + ("/v1" if is_api else "") + path
         data = None if body is None else json.dumps(body).encode()
         request = urllib.request.Request(url, data, self._headers | (headers or {}))
+        if token := self._default_token():
+            request.add_unredirected_header("Authorization", "Bearer " + token)
         sent, sent_wall = time.monotonic(), time.time()
         try:
             try:
@@ -73,6 +88,8 @@ class Http:
                 with error:
                     message = _message(error.read().decode())
                 if error.code == 401:
+                    if token != self._default_token():  # The agent has just created it.
+                        return self.call(path, body, timeout, headers)
                     message += " (as $INCUMBENT_AGENT_TOKEN, or with Agent(token=...))"
                 raise AgentError(error.code, message) from None
         except (OSError, HTTPException, ValueError) as error:

@@ -1,6 +1,7 @@
 package dev.incumbent.rules;
 
 import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.cli.http.LocalUsers;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.output.Output;
 import java.lang.reflect.Field;
@@ -98,6 +99,8 @@ final class CommandLineApi {
             "--coordinator is $" + GlobalOptions.COORDINATOR_VARIABLE + " unless given",
             "--coordinator is " + GlobalOptions.DEFAULT_COORDINATOR + " without that",
             "--timeout is " + GlobalOptions.DEFAULT_TIMEOUT + " unless given"));
+    promises.add(
+        "incumbent agent", List.of("$" + LocalUsers.VARIABLE + " admits every local user"));
   }
 
   /** What each constant with an exit code means. */

@@ -453,7 +453,7 @@ class JsonApiTest {
     String[] common = {"--json", "--timeout", "4m", "--coordinator", uri};
     ByteArrayInputStream noText = new ByteArrayInputStream(new byte[] {(byte) 0xff});
     Main.execute(
-        new Surroundings(noText, stream, stream, Map.of()),
+        new Surroundings(noText, stream, stream, Map.of("HOME", folder.toString())),
         Stream.of(command.split(" "), arguments, common)
             .flatMap(Stream::of)
             .toArray(String[]::new));

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -21,8 +22,9 @@ import java.util.regex.Pattern;
  * <p>Thread-safe.
  */
 public final class ApiAccess {
+  static final Pattern TOKEN = Pattern.compile("[!-~]{16,4096}");
+
   private static final int MAX_TOKEN_BYTES = 4_096;
-  private static final Pattern TOKEN = Pattern.compile("[!-~]{16,4096}");
   private static final Pattern BEARER = Pattern.compile("(?i)^Bearer +");
   private static final Pattern LOOPBACK =
       Pattern.compile("(?i)(localhost|127(\\.[0-9]{1,3}){3}|\\[::1])(:[0-9]{1,5})?");
@@ -34,11 +36,17 @@ public final class ApiAccess {
       "the agent's --token-file has become unusable, and no token is valid after a minute of that: "
           + FORM;
 
+  private static final String SEND_DEFAULT =
+      "Run the application as the agent's user with a library of 0.14.0 or later, or start the agent with INCUMBENT_ALLOW_ALL_USERS=true to admit every local user. Other callers must send the content of the agent's ~/";
+
   /** Time to finish or correct a rotation, before the leaders that use the last token stop. */
   private static final long UNUSABLE_GRACE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Optional<Path> file;
   private final LongSupplier nanos;
+  private String remedy = "Send the content of the agent's --token-file";
+
+  /** Empty if none is required. */
   private String token = "";
 
   /** When unusable content was first read. Only a usable token resets it. */
@@ -56,6 +64,29 @@ public final class ApiAccess {
       throw new IllegalArgumentException(
           "--token-file '%s' is unusable: %s".formatted(file.get(), FORM));
     }
+  }
+
+  /** Admits only callers that can read a file in this home directory, which it creates. */
+  public static ApiAccess ofUser(Path home, int port) {
+    Path file = home.resolve(DefaultToken.name(port));
+    ApiAccess access = new ApiAccess(Optional.empty());
+    access.remedy = SEND_DEFAULT + DefaultToken.name(port);
+    try {
+      access.token = DefaultToken.readOrCreate(file);
+    } catch (IOException e) {
+      String why =
+          switch (e) {
+            case AccessDeniedException _ -> "permission denied";
+            case FileSystemException it ->
+                Objects.toString(it.getReason(), "its directory is unusable");
+            default -> e.getMessage();
+          };
+      throw new IllegalArgumentException(
+          "cannot create the agent's token in '%s' (%s). Set HOME to a directory of this user, add --token-file FILE, or set INCUMBENT_ALLOW_ALL_USERS=true to admit every local user"
+              .formatted(file, why),
+          e);
+    }
+    return access;
   }
 
   boolean hasFile() {
@@ -91,6 +122,9 @@ public final class ApiAccess {
   }
 
   private synchronized boolean accepts(String header) {
+    if (token.isEmpty()) {
+      return true;
+    }
     return unusableSinceNanos.stream().allMatch(it -> nanos.getAsLong() - it < UNUSABLE_GRACE_NANOS)
         && MessageDigest.isEqual(
             BEARER.matcher(header).replaceFirst("Bearer ").getBytes(StandardCharsets.UTF_8),
@@ -105,22 +139,17 @@ public final class ApiAccess {
     if (headers.containsKey("Origin") || headers.containsKey("Sec-Fetch-Site")) {
       throw new ApiException(403, "forbidden", "requests from a web browser are not allowed");
     }
-    if (file.isEmpty()) {
-      if (!LOOPBACK.matcher(Objects.toString(headers.getFirst("Host"), "")).matches()) {
-        throw new ApiException(
-            403,
-            "forbidden",
-            "this host name is not allowed. Use 127.0.0.1, or start the agent with --token-file");
-      }
-      return;
+    if (file.isEmpty()
+        && !LOOPBACK.matcher(Objects.toString(headers.getFirst("Host"), "")).matches()) {
+      throw new ApiException(
+          403,
+          "forbidden",
+          "this host name is not allowed. Use 127.0.0.1, or start the agent with --token-file");
     }
     Optional<String> problem = reload();
     if (!accepts(Objects.toString(headers.getFirst("Authorization"), ""))) {
       throw new ApiException(
-          401,
-          "unauthorized",
-          problem.orElse(
-              "the bearer token is missing or wrong. Send the content of the agent's --token-file"));
+          401, "unauthorized", problem.orElse("the bearer token is missing or wrong. " + remedy));
     }
   }
 }

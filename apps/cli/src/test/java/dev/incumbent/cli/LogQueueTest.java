@@ -58,6 +58,19 @@ class LogQueueTest {
   }
 
   @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aServersMessageDoesNotWaitForItsLine() {
+    PrintStream messages = queue.stream(Duration.ofHours(1));
+    queue.stopKeepingOrder();
+
+    messages.println("granted");
+
+    writer.start();
+    queue.awaitWritten(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+    assertThat(written.toString(UTF_8).lines()).containsExactly("granted");
+  }
+
+  @Test
   @Tag("cli")
   void aServerStartsAndExitsWhileItsStandardErrorIsFull(@TempDir Path directory) throws Exception {
     List<Integer> ports = Ports.free(2);

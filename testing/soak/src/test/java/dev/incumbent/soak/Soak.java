@@ -91,7 +91,9 @@ final class Soak implements AutoCloseable {
     List<String> command = java(name, "-jar", JAR.toAbsolutePath().toString());
     command.addAll(List.of(words.split(" ")));
     command.addAll(List.of(arguments));
-    return start(name, new ProcessBuilder(command), false);
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put("INCUMBENT_ALLOW_ALL_USERS", "true"); // The test sends no token.
+    return start(name, builder, false);
   }
 
   /** Starts an interactive program of this module. */

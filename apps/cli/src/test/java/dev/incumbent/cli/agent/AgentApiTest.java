@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -274,6 +275,34 @@ class AgentApiTest {
     }
   }
 
+  @Test
+  void requiresATokenFromItsHomeDirectoryByDefault(@TempDir Path home) throws Exception {
+    List<String> variables = List.of("HOME=" + home, "INCUMBENT_ALLOW_ALL_USERS=");
+    AgentProcess own =
+        AgentProcess.start(children, variables, Ports.free(), "--coordinator=" + uri);
+    String token =
+        Files.readString(home.resolve(".incumbent/agent-" + own.port() + ".token")).strip();
+    String body = "{'election':'own'}";
+
+    assertError(own.send("POST", CAMPAIGN, body), 401, "INCUMBENT_ALLOW_ALL_USERS=true");
+    AgentProcess.ok(own.send("POST", CAMPAIGN, body, "Authorization", "Bearer " + token).join());
+    assertThat(own.output() + own.metrics() + own.send("GET", "/health", "").join().body())
+        .contains("cannot-start\"} 1")
+        .doesNotContain(token);
+  }
+
+  @Test
+  void rejectsAnUnknownValueOfAllowAllUsers() {
+    Map<String, String> environment = Map.of("INCUMBENT_ALLOW_ALL_USERS", "yes");
+    CommandLineRun run =
+        CommandLineRun.with(
+            environment, "", "agent", "--coordinator=" + uri, "--http=127.0.0.1:" + Ports.free());
+
+    assertThat(run.exitCode()).isEqualTo(2);
+    assertThat(run.err()).contains("$INCUMBENT_ALLOW_ALL_USERS is invalid");
+  }
+
+  /** The variable that admits all users is set, and must not override the option. */
   @Test
   void requiresTheTokenThatIsInTheFile() throws Exception {
     Path file = Files.writeString(directory.resolve("token"), "first-secret-token\n");

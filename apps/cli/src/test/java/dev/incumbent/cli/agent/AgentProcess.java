@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import dev.incumbent.cli.Main;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.cli.dev.SignalledJvm;
+import dev.incumbent.cli.http.LocalUsers;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.testing.Await;
 import java.io.IOException;
@@ -25,8 +26,13 @@ public record AgentProcess(ChildProcess child, int port, Path log) {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  /** Starts one, and waits until it listens. */
+  /** Starts one that admits every local user, as in a pod, and waits until it listens. */
   public static AgentProcess start(ChildProcesses children, int port, String... options) {
+    return start(children, List.of(LocalUsers.VARIABLE + "=true"), port, options);
+  }
+
+  static AgentProcess start(
+      ChildProcesses children, List<String> variables, int port, String... options) {
     String name = "agent-" + port + "-" + System.nanoTime();
     List<String> call = new ArrayList<>(List.of(Main.class.getName(), "agent"));
     call.addAll(List.of("--http=127.0.0.1:" + port, "--timeout=60s"));
@@ -39,7 +45,7 @@ public record AgentProcess(ChildProcess child, int port, Path log) {
             "-XX:TieredStopAtLevel=1");
     AgentProcess agent =
         new AgentProcess(
-            SignalledJvm.start(children, name, vm, call, _ -> {}), port, children.log(name));
+            SignalledJvm.start(children, name, variables, vm, call), port, children.log(name));
     Await.until(() -> agent.output().contains("is listening") || !agent.child.isAlive());
     assertThat(agent.child.isAlive()).as(() -> children.lastWords(name)).isTrue();
     return agent;

@@ -224,7 +224,9 @@ class GamedayVerdictTest {
   @Test
   void thePlanSaysThatItsTargetIsAnAgent() throws Exception {
     String address = "127.0.0.1:" + Ports.free();
-    start("agent", cli("agent --ttl 1m --http " + address));
+    start(
+        "agent",
+        "export INCUMBENT_ALLOW_ALL_USERS=true; " + cli("agent --ttl 1m --http " + address));
     String curl = "curl -sf --noproxy '*' -H 'Content-Type: application/json' http://" + address;
     String join = curl + "/v1/candidacies -d '{\"election\": \"work\"}'";
     Await.until(() -> start("joined", join).waitFor() == 0);

@@ -207,6 +207,7 @@ final class HaltTest {
     line.addAll(List.of(arguments));
     Path log = directory.resolve("log");
     ProcessBuilder builder = new ProcessBuilder(DefaultSignals.around(line));
+    builder.environment().put("HOME", directory.toString()); // for the agent's token
     return new RunProcess(
         builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
   }

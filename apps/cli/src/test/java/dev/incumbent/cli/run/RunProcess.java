@@ -18,11 +18,12 @@ import java.util.concurrent.TimeUnit;
 record RunProcess(Process process, Path said) implements AutoCloseable {
   private static final long BOUND_SECONDS = 60;
 
-  /** Starts it; {@code said} is made anew. */
+  /** Starts it; {@code said} is made anew. A server needs no token. */
   static RunProcess start(Path said, String... arguments) throws IOException {
     List<String> line = new ArrayList<>(commandLine());
     line.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(DefaultSignals.around(line));
+    builder.environment().put("INCUMBENT_ALLOW_ALL_USERS", "true");
     builder.redirectErrorStream(true).redirectOutput(said.toFile());
     return new RunProcess(builder.start(), said);
   }

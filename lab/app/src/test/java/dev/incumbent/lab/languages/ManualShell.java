@@ -61,7 +61,7 @@ final class ManualShell {
         """
         export PATH="$PWD/.venv/bin:$PWD/bin:%s:$PATH" INCUMBENT_AGENT=http://127.0.0.1:%d
         export USER=postgres PGUSER=postgres PGHOST=127.0.0.1 PGPORT=%d
-        unset PGSSLMODE
+        unset PGSSLMODE INCUMBENT_ALLOW_ALL_USERS
         """
             .formatted(ServerProgram.INITDB.path().getParent(), agentPort, postgres.port()));
   }
@@ -127,5 +127,8 @@ final class ManualShell {
   void stop() throws Exception {
     children.close();
     postgres.stop();
+    // The commands keep the real home directory, for the caches of Go and npm.
+    String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+    Files.deleteIfExists(Path.of(home, ".incumbent", "agent-" + agentPort + ".token"));
   }
 }

@@ -2,6 +2,7 @@ package dev.incumbent.lab.bench.agent;
 
 import dev.incumbent.cli.Main;
 import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.cli.http.LocalUsers;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Ports;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +44,11 @@ record AgentSystem(boolean usesAgents) implements ComparedSystem {
             coordinator,
             "--grace",
             "0s");
-    ChildProcess process = children.java("agent-" + port, JVM_OPTIONS, mainAndArgs, _ -> {});
+    // As in a pod, so the candidates send no token.
+    List<String> command = new ArrayList<>(List.of("env", LocalUsers.VARIABLE + "=true"));
+    String classPath = System.getProperty("java.class.path");
+    command.addAll(ChildProcesses.javaCommand(classPath, JVM_OPTIONS, mainAndArgs));
+    ChildProcess process = children.start(command, "agent-" + port, _ -> {});
     while (process.isAlive()) {
       try {
         new Socket(InetAddress.getLoopbackAddress(), port).close();
