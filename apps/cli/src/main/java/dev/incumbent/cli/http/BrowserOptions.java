@@ -37,10 +37,7 @@ public final class BrowserOptions {
    */
   public BrowserSite serve(
       int defaultPort, Map<String, HttpPage.Route> pages, Map<String, String> environment) {
-    boolean isShared =
-        http != null
-            || !allowed.isEmpty()
-            || Boolean.parseBoolean(environment.get("INCUMBENT_ALLOW_ALL_USERS"));
+    boolean isShared = http != null || !allowed.isEmpty() || LocalUsers.areAllAllowed(environment);
     return new BrowserSite(
         http == null ? new Address("127.0.0.1", defaultPort) : http, allowed, !isShared, pages);
   }
