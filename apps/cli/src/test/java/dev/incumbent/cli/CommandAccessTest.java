@@ -158,6 +158,9 @@ class CommandAccessTest {
     String self = nodes.node(0).address();
     Stream.of(
             "raise-floor orders/eu --above 5",
+            "fence move --to-election orders/us --floor "
+                + (name.equals("admin") ? 5 : 1L << 40)
+                + fence,
             "backup " + directory.resolve("backup-" + name),
             "member add " + self,
             "member move-leader " + self,

@@ -66,7 +66,6 @@ class MovingHouseTest {
       assertThat(old.stopSignal().await(Duration.ofSeconds(60))).isTrue();
       String last = JsonParser.parseString(ended).getAsJsonObject().get("endedToken").getAsString();
       assertThat(last).isEqualTo("41");
-      done("new", "raise-floor", "orders", "--above", last);
       done(
           "new",
           "fence",

@@ -27,20 +27,25 @@ final class FenceSpaces {
    */
   static TokenSpace fromCoordinator(GlobalOptions options, ElectionName name, String option) {
     try (Coordinator coordinator = options.connect()) {
-      var read = coordinator.elections().find(name, Freshness.STALE);
-      // A client's first request can outlast the wait for the id, so ask again once it has
-      // answered.
-      String id =
-          ClusterId.find(coordinator)
-              .or(() ->
-                  read.handle((_, thrown) -> thrown == null).join()
-                      ? ClusterId.find(coordinator)
-                      : Optional.empty())
-              .orElseThrow(() -> noClusterId(read, option));
-      ElectionName stored =
-          Waiting.on(read).value().map(it -> it.view().election()).orElse(name.composed());
-      return new TokenSpace(id, stored);
+      return of(coordinator, name, option);
     }
+  }
+
+  /** The same for a coordinator that is connected. */
+  static TokenSpace of(Coordinator coordinator, ElectionName name, String option) {
+    var read = coordinator.elections().find(name, Freshness.STALE);
+    // A client's first request can outlast the wait for the id, so ask again once it has
+    // answered.
+    String id =
+        ClusterId.find(coordinator)
+            .or(() ->
+                read.handle((_, thrown) -> thrown == null).join()
+                    ? ClusterId.find(coordinator)
+                    : Optional.empty())
+            .orElseThrow(() -> noClusterId(read, option));
+    ElectionName stored =
+        Waiting.on(read).value().map(it -> it.view().election()).orElse(name.composed());
+    return new TokenSpace(id, stored);
   }
 
   /** The read that accompanied the request for the id shows why that failed. */
