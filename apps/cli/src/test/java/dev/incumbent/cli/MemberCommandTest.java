@@ -32,7 +32,9 @@ class MemberCommandTest {
       assertThat(CommandLineRun.at(uri, "status").out())
           .contains("1 member, 0 more may fail, format level 1");
 
-      CommandLineRun added = CommandLineRun.at(uri, "member", "add", address(1), "--json");
+      assertThat(CommandLineRun.at(uri, "member", "add", address(1)).exitCode()).isEqualTo(2);
+      CommandLineRun added =
+          CommandLineRun.at(uri, "member", "add", address(1), "--json", "--force");
 
       assertThat(added.exitCode()).as(added.err()).isZero();
       JsonObject list = JsonParser.parseString(added.out()).getAsJsonObject();
@@ -44,10 +46,10 @@ class MemberCommandTest {
       assertThat(second.line()).startsWith("ready " + address(1));
       assertThat(CommandLineRun.at(uri, "status", "--json").out())
           .contains("\"failuresTolerated\":0", "\"formatLevel\":2", "\"version\":\"");
-      assertThat(commands.said(first)).containsOnlyOnce("audit action=member-add");
+      assertThat(commands.said(first)).containsOnlyOnce("forced=\"true\" outcome=\"done\"");
 
-      assertThat(CommandLineRun.at(uri, "member", "move-leader", address(1)).out())
-          .contains(address(1) + "  leader    up");
+      CommandLineRun moved = CommandLineRun.at(uri, "member", "move-leader", address(1));
+      assertThat(moved.out()).as(moved.err()).contains(address(1) + "  leader    up");
       assertThat(commands.said(first)).containsOnlyOnce("audit action=member-move-leader");
 
       assertThat(CommandLineRun.at(uri, "member", "remove", address(0)).out())

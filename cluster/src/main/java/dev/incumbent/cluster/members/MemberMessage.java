@@ -59,7 +59,7 @@ sealed interface MemberMessage {
    * Asks the leader to remove a member, add one, both or neither; answered with {@link Members} or
    * {@link Failed}.
    *
-   * @param force accept that a member which stays is down
+   * @param force accept that a member which stays is down, or that the only one bootstraps alone
    * @param repeated an earlier attempt may have taken effect
    */
   record Change(

@@ -48,7 +48,7 @@ class MemberChangesTest {
       assertThat(members.list().formatLevel()).isEqualTo(1);
       for (int number = 1; number < 5; number++) {
         cluster.join(number);
-        MemberList list = members.add(cluster.address(number));
+        MemberList list = (number == 1 ? members.forced() : members).add(cluster.address(number));
         assertThat(list.failuresTolerated()).isEqualTo(number / 2);
         assertThat(list.warnings())
             .hasSize(1 + number % 2)
@@ -83,6 +83,24 @@ class MemberChangesTest {
   }
 
   @Test
+  void s12_aClusterOfOneGrowsOnlyOnceItsNodeWouldNotBootstrapAlone() throws Exception {
+    try (ChangingCluster cluster = new ChangingCluster(directory).form(1)) {
+      ClusterMembers members = cluster.members();
+      cluster.join(1);
+
+      assertThatThrownBy(() -> members.add(cluster.address(1)))
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("Remove --bootstrap");
+      assertThat(members.add(cluster.address(0)).formatLevel()).isEqualTo(1);
+
+      cluster.stop(0);
+      cluster.join(0);
+      cluster.awaitReady(0);
+      assertThat(cluster.numbers(members.add(cluster.address(1)))).containsExactly(0, 1);
+    }
+  }
+
+  @Test
   void movesAClusterOfOneToAnotherAddress() throws Exception {
     try (ChangingCluster cluster = new ChangingCluster(directory).form(1);
         WriteLoad load = new WriteLoad(cluster.address(0), 1)) {
@@ -92,6 +110,9 @@ class MemberChangesTest {
 
       assertThat(cluster.numbers(list)).containsExactly(1);
       cluster.awaitRemoved(0);
+      assertThat(cluster.members().replace(cluster.address(0), cluster.address(1))).isEqualTo(list);
+      assertThatThrownBy(() -> cluster.members().replace(cluster.address(0), cluster.address(2)))
+          .hasMessageContaining("is not a member");
       load.assertNothingLost();
       assertThatThrownBy(() -> cluster.join(0))
           .isInstanceOf(RejectedException.class)
@@ -355,7 +376,7 @@ class MemberChangesTest {
       assertThat(members.list().formatLevel()).isEqualTo(1);
       assertThat(Files.readString(cluster.data(0).resolve("node"))).startsWith("incumbent-node 1");
       cluster.join(1);
-      members.add(cluster.address(1));
+      members.forced().add(cluster.address(1));
 
       assertThat(Files.readString(cluster.data(0).resolve("node"))).startsWith("incumbent-node 3");
       assertThat(lines)
@@ -363,7 +384,7 @@ class MemberChangesTest {
           .last()
           .asString()
           .startsWith("audit action=member-add client=\"ann\" peer=\"127.0.0.1:")
-          .endsWith("new=\"" + cluster.address(1) + "\" forced=\"false\" outcome=\"done\"");
+          .endsWith("new=\"" + cluster.address(1) + "\" forced=\"true\" outcome=\"done\"");
     } finally {
       audit.removeHandler(handler);
     }

@@ -3,6 +3,7 @@ package dev.incumbent.cli.doctor;
 import dev.incumbent.cli.Waiting;
 import dev.incumbent.cli.doctor.Finding.Check;
 import dev.incumbent.cli.doctor.Finding.Grade;
+import dev.incumbent.cluster.members.ClusterMembers;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionView;
@@ -96,6 +97,15 @@ final class CoordinatorChecks {
     checkElection().ifPresent(won -> clockAhead = won.clockAhead());
   }
 
+  /** Replaces the earlier finding, which concerns only the first cluster that answered. */
+  void checkOneCluster(String uri) throws InterruptedException {
+    try {
+      ClusterMembers.of(uri).requireOneCluster();
+    } catch (RejectedException e) {
+      findings.accept(Finding.fail(Check.REACHABLE, cause(e), ""));
+    }
+  }
+
   private static Finding noQuorum(ClusterSummary cluster, String answers, String remedy) {
     return cluster.isMajorityLost()
         ? Finding.fail(Check.REACHABLE, cluster.loss(), ClusterSummary.RECOVERY + ".")
@@ -179,6 +189,7 @@ final class CoordinatorChecks {
       return Optional.empty();
     }
     findings.accept(Finding.ok(Check.READ, "listed the elections"));
+    FailedPromotions.check(coordinator.elections()).ifPresent(findings);
     ProbeElection.Won won;
     try {
       won = probe.win(timeout.plusMillis(other.map(it -> 2 * it.ttlMillis()).orElse(0L)));

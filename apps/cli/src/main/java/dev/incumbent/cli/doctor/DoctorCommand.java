@@ -129,6 +129,7 @@ public final class DoctorCommand implements Callable<Integer> {
       CoordinatorChecks checks = new CoordinatorChecks(coordinator, timing, timeout, findings);
       if (cluster) {
         checks.checkCluster();
+        checks.checkOneCluster(options.coordinatorUri());
       } else {
         checks.checkStore(options.coordinator().toString());
       }

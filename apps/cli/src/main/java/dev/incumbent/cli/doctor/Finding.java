@@ -16,6 +16,8 @@ record Finding(Check check, Grade grade, String detail, String remedy) {
     LOGIN,
     READ,
     WRITE,
+    /** Printed only if the last promotion of an election has failed. */
+    FENCE,
     /** Printed only for a coordinator that tests it. */
     ATOMICITY,
     DURABILITY,
@@ -30,7 +32,7 @@ record Finding(Check check, Grade grade, String detail, String remedy) {
     PGPOOL;
 
     boolean isOptional() {
-      return Set.of(ATOMICITY, SNAPSHOT, PROTECTION, PGPOOL).contains(this);
+      return Set.of(FENCE, ATOMICITY, SNAPSHOT, PROTECTION, PGPOOL).contains(this);
     }
   }
 

@@ -37,14 +37,17 @@ public final class MemberCommand {
       "Waits up to 3m, or --timeout. Exits with 2 if the change is not safe, and with 4 if it may"
           + " be incomplete; you can repeat it. The first change raises the format level, after"
           + " which no node can roll back to a release without this command."
-          + " Exits with 1 if the address is not, or no longer, a member's. Exits with 3 if"
+          + " Exits with 3 if"
           + " there is no leader, or the new node does not answer or catch up: check both of"
           + " its ports.";
 
   /** {@code member list}. */
   @Command(
       name = "list",
-      description = "Lists the members, whether each is up, and how many more may fail.")
+      description = {
+        "Lists the members, whether each is up, and how many more may fail.",
+        "Exits with 2 if the addresses answer for different clusters."
+      })
   public static final class ListMembers implements Callable<Integer> {
     private final GlobalOptions options;
 
@@ -88,7 +91,11 @@ public final class MemberCommand {
   /** {@code member remove}. */
   @Command(
       name = "remove",
-      description = {"Removes a member. If it is running, it stops and exits with 0.", CHANGE_HELP})
+      description = {
+        "Removes a member. If it is running, it stops and exits with 0.",
+        CHANGE_HELP,
+        "Exits with 1 if the address is not, or no longer, a member's."
+      })
   public static final class RemoveMember implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "HOST[:PORT]", description = "The member's address.")
     private String address = "";
@@ -111,7 +118,8 @@ public final class MemberCommand {
       name = "replace",
       description = {
         "Replaces a member, running or not, by a node that was started with 'server --join'.",
-        CHANGE_HELP
+        CHANGE_HELP,
+        "Exits with 1 if neither address is a member's."
       })
   public static final class ReplaceMember implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "OLD", description = "The member's address.")
@@ -169,7 +177,8 @@ public final class MemberCommand {
     @Option(
         names = "--force",
         description =
-            "Proceed although another member is down. A change that would lose the quorum is still rejected.")
+            "Proceed although another member is down, or the only member would bootstrap alone."
+                + " A change that would lose the quorum is still rejected.")
     private boolean force;
 
     ClusterMembers members(GlobalOptions options) {

@@ -107,6 +107,27 @@ final class DeployingTest {
     assertThat(visible("port 7580")).containsExactly(ELECTION, KEY, VALUE);
   }
 
+  @Test
+  void s12_oneHostGrowsToThreeAndRejoinsAfterLosingItsDisk() throws Exception {
+    Host first = hosts.get("a");
+    for (Step step : steps()) {
+      first.run(step.command().replace(",b:7480,c:7480", ""));
+    }
+
+    for (Step step : steps("### From one host to three")) {
+      if (step.command().contains("member add")) {
+        List.of("b", "c").forEach(it -> hosts.get(it).await(LOG, "waiting to join"));
+      }
+      type(step);
+    }
+    first.run("systemctl stop incumbent; rm -r /var/lib/incumbent/*; systemctl start incumbent");
+
+    first.await(LOG, "ready a:7480");
+    assertThat(first.run(ADMIN + "incumbent member list"))
+        .contains("3 members, 1 more may fail")
+        .doesNotContain("second cluster");
+  }
+
   private void backsUpAndKeepsTheNewest(Host host) throws Exception {
     host.run(
         """
@@ -160,8 +181,13 @@ final class DeployingTest {
   }
 
   private static List<Step> steps() throws IOException {
+    return steps("## Three Debian hosts");
+  }
+
+  /** The first commands below that heading. */
+  private static List<Step> steps(String heading) throws IOException {
     String page = Files.readString(Network.ROOT.resolve("docs/operations/deploying.md"));
-    String block = page.split("```sh\n|```", -1)[1];
+    String block = page.substring(page.indexOf(heading)).split("```sh\n|```", -1)[1];
     List<Step> steps =
         STEP.matcher(block)
             .results()
