@@ -25,7 +25,7 @@ affected_modules() {
     /\.md$/ || /^(docs|\.github|\.ci)\// || $0 == "bin/site" { next }
     $0 == "incumbent" { tests["rules"]; tests["lab/app"]; next }
     /^examples\/adapter\// { tests["testing/faulty"]; next }
-    /^examples\/(debezium|external-fence|micronaut|quarkus|spring-job|spring-kubernetes|spring-lock)\// { tests["testing/frameworks"]; next }
+    /^examples\/(debezium|external-fence|micronaut|quarkus|spring-job|spring-kubernetes|spring-lock|spring-queue)\// { tests["testing/frameworks"]; next }
     /^languages\// { tests["lab/app"]; next }
     /^testing\/soak\/src\/test\/resources\/workers\// { tests["lab/app"] }
     {

@@ -135,6 +135,7 @@
               <include>spring-job/src/**/*.java</include>
               <include>spring-kubernetes/src/**/*.java</include>
               <include>spring-lock/src/**/*.java</include>
+              <include>spring-queue/src/**/*.java</include>
             </includes>
           </java>
         </configuration>

@@ -32,6 +32,7 @@ class VersionRulesTest {
     "examples/spring-job/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/spring-kubernetes/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/spring-lock/pom.xml, <incumbent.version>@</incumbent.version>",
+    "examples/spring-queue/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/debezium/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/external-fence/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/micronaut/pom.xml, <incumbent.version>@</incumbent.version>",
@@ -58,7 +59,8 @@ class VersionRulesTest {
                 "examples/external-fence/pom.xml",
                 "examples/spring-job/pom.xml",
                 "examples/spring-kubernetes/pom.xml",
-                "examples/spring-lock/pom.xml"))
+                "examples/spring-lock/pom.xml",
+                "examples/spring-queue/pom.xml"))
         .allMatch(pom -> ProjectFiles.read(pom).contains("<version>" + newest + "<"));
   }
 

@@ -3,7 +3,6 @@ package dev.incumbent.jobs;
 import dev.incumbent.jobs.internal.queue.QueueCalls;
 import dev.incumbent.jobs.internal.queue.QueueDatabase;
 import dev.incumbent.jobs.internal.queue.QueueRow.RowId;
-import dev.incumbent.jobs.internal.queue.QueueTransactions;
 import dev.incumbent.jobs.internal.schedule.JobCodec;
 import dev.incumbent.jobs.internal.schedule.JobOptions;
 import dev.incumbent.jobs.internal.table.JobTableAccess;
@@ -71,7 +70,7 @@ public final class JobQueue {
   public static JobQueue of(DataSource database) {
     QueueDatabase queue = new QueueDatabase(JobTableAccess.of(database), true);
     queue.requireUsable();
-    return of(new QueueCalls(queue, QueueTransactions.plain(database)));
+    return of(queue.calls());
   }
 
   /** For frameworks. */

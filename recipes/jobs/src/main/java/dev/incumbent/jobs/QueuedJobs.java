@@ -1,10 +1,8 @@
 package dev.incumbent.jobs;
 
 import dev.incumbent.jobs.internal.JobSettings;
-import dev.incumbent.jobs.internal.queue.QueueCalls;
 import dev.incumbent.jobs.internal.queue.QueueDatabase;
 import dev.incumbent.jobs.internal.queue.QueueHandler;
-import dev.incumbent.jobs.internal.queue.QueueTransactions;
 import dev.incumbent.jobs.internal.queue.QueueWorker;
 import dev.incumbent.jobs.internal.runner.JobReporter;
 import dev.incumbent.threads.internal.Interrupts;
@@ -42,7 +40,11 @@ final class QueuedJobs {
 
   JobQueue queue() {
     database.requireUsable();
-    return JobQueue.of(new QueueCalls(database, QueueTransactions.plain(settings.database())));
+    return JobQueue.of(database.calls());
+  }
+
+  QueueDatabase database() {
+    return database;
   }
 
   Optional<QueueWorker> worker() {

@@ -29,6 +29,9 @@ final class Replica implements AutoCloseable {
   /** Instead of a property: leaves {@code incumbent.ttl} unset. */
   static final String DEFAULT_TTL = "default TTL";
 
+  /** Instead of a property: leaves {@code incumbent.coordinator} unset. */
+  static final String NO_COORDINATOR = "no coordinator";
+
   private static final long PATIENCE_NANOS = 60_000_000_000L;
 
   private final String name;
@@ -58,7 +61,9 @@ final class Replica implements AutoCloseable {
       String url,
       String... properties) {
     List<String> settings = new ArrayList<>(List.of(properties));
-    addUnlessSet(settings, "incumbent.coordinator", "datasource");
+    if (!settings.remove(NO_COORDINATOR)) {
+      addUnlessSet(settings, "incumbent.coordinator", "datasource");
+    }
     if (!settings.remove(DEFAULT_TTL)) {
       addUnlessSet(settings, "incumbent.ttl", "20s");
     }

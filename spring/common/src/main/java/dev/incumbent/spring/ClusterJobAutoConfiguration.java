@@ -3,9 +3,14 @@ package dev.incumbent.spring;
 import dev.incumbent.Incumbent;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.JobMetrics;
+import dev.incumbent.jobs.JobQueue;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.internal.TestJobSchema;
+import dev.incumbent.jobs.internal.queue.QueueDatabase;
+import dev.incumbent.jobs.internal.table.JobTableAccess;
+import dev.incumbent.spring.internal.BeanMethods;
 import dev.incumbent.spring.internal.IncumbentProperties;
+import dev.incumbent.spring.internal.Libraries;
 import dev.incumbent.spring.internal.datasource.ApplicationDatabase;
 import dev.incumbent.spring.internal.datasource.DatabaseSetup;
 import dev.incumbent.spring.internal.jobs.ClusterJobProperties;
@@ -13,10 +18,12 @@ import dev.incumbent.spring.internal.jobs.ClusterJobProxies;
 import dev.incumbent.spring.internal.jobs.ClusterJobRegistrar;
 import dev.incumbent.spring.internal.jobs.ClusterJobsEndpoint;
 import dev.incumbent.spring.internal.jobs.HiddenJobs;
+import dev.incumbent.spring.internal.jobs.SpringQueueTransactions;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -25,14 +32,17 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /**
- * Runs {@link ClusterJob} methods, and provides the {@link Jobs} bean with its meters and actuator
- * endpoint. An application without jobs gets no table, thread or query from it.
+ * Runs {@link ClusterJob} and {@link QueuedJob} methods, and provides the {@link JobQueue} bean,
+ * and the {@link Jobs} bean with its meters and actuator endpoint. An application without jobs gets
+ * no table, thread or query from it.
  */
 @AutoConfiguration(after = IncumbentAutoConfiguration.class)
 @ConditionalOnBean(ApplicationDatabase.class)
@@ -42,6 +52,9 @@ public class ClusterJobAutoConfiguration {
   private static final int OTHER_CONNECTIONS = 6;
 
   private static final int MAX_DEFAULT_RUNS = 10;
+
+  /** What a pool of the default size can spare. */
+  private static final int DEFAULT_POOL_RUNS = 4;
 
   /** No bean without a fenced data source, which only shows once that has been created. */
   @Bean
@@ -60,7 +73,7 @@ public class ClusterJobAutoConfiguration {
     FencedDataSource fenced = database.findFence().orElse(null);
     boolean isTest = fenced == null && database.properties().isUnfencedTest();
     if (isTest) {
-      boolean createsNow = registrar.hasJobs() && !IncumbentProperties.isTrainingRun();
+      boolean createsNow = registrar.has(ClusterJob.class) && !IncumbentProperties.isTrainingRun();
       fenced = database.find().map(it -> testSchema.fence(it, createsNow)).orElse(null);
     }
     if (incumbent == null || fenced == null) {
@@ -72,7 +85,7 @@ public class ClusterJobAutoConfiguration {
             .of(fenced.unfenced())
             .orElse(Integer.MAX_VALUE);
     int added = setup.stream().mapToInt(DatabaseSetup::addedConnections).sum();
-    int runs = Math.max(1, Math.min(MAX_DEFAULT_RUNS, poolSize - added - OTHER_CONNECTIONS));
+    int runs = defaultRuns(poolSize - added - OTHER_CONNECTIONS, registrar.has(QueuedJob.class));
     Jobs.Builder builder = Jobs.builder(incumbent, fenced);
     Optional.ofNullable(database.properties().candidate()).ifPresent(builder::candidate);
     try {
@@ -93,8 +106,50 @@ public class ClusterJobAutoConfiguration {
       throw new IllegalArgumentException("incumbent.jobs: " + e.getMessage());
     }
     Jobs jobs = builder.build();
-    var _ = jobs.observe(testSchema.listener());
+    testSchema.adopt(jobs);
     return registrar.adopt(jobs);
+  }
+
+  /** A backlog keeps its connections for long, so it leaves half of them to requests. */
+  private static int defaultRuns(int spare, boolean hasQueue) {
+    int runs = hasQueue ? Math.min(spare, Math.max(DEFAULT_POOL_RUNS, spare / 2)) : spare;
+    return Math.clamp(runs, 1, MAX_DEFAULT_RUNS);
+  }
+
+  /** Lazy, so that only an application that injects it gets the table. It needs no coordinator. */
+  @Bean
+  @Lazy
+  @DependsOnDatabaseInitialization
+  @ConditionalOnBean(DataSource.class)
+  @ConditionalOnMissingBean
+  JobQueue incumbentJobQueue(
+      ObjectProvider<Jobs> jobs, ApplicationDatabase database, ClusterJobRegistrar registrar) {
+    Jobs workers = jobs.getIfUnique();
+    if (workers != null && !BeanMethods.isMock(workers)) {
+      return registrar.adopt(workers.queueDatabase());
+    }
+    DataSource source = database.findFence().map(DataSource.class::cast).orElseGet(database::get);
+    Optional<String> schema =
+        source instanceof FencedDataSource fenced
+            ? fenced.schema()
+            : Optional.ofNullable(database.properties().schema());
+    QueueDatabase queue =
+        new QueueDatabase(
+            new JobTableAccess(source, schema, Optional.empty()),
+            database.properties().createTables());
+    if (Libraries.HAS_SPRING_JDBC) {
+      queue.joinThrough(new SpringQueueTransactions(queue));
+    }
+    return registrar.adopt(queue);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "org.springframework.jdbc.datasource.ConnectionHolder")
+  static class QueuedJobTransactions {
+    @Bean
+    static SpringQueueTransactions.Installer incumbentQueueTransactions() {
+      return new SpringQueueTransactions.Installer();
+    }
   }
 
   /** Takes the {@link Incumbent} so that it is destroyed before that and the data source. */

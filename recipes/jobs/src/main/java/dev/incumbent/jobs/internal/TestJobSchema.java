@@ -4,6 +4,7 @@ import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobListener;
+import dev.incumbent.jobs.Jobs;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -34,17 +35,23 @@ public final class TestJobSchema implements AutoCloseable {
 
   /**
    * Returns a fence for the jobs' own statements. The application keeps using {@code pool}. Without
-   * {@code createNow}, the first job that is scheduled creates the schema.
+   * {@code createNow}, the first job or use of the queue creates the schema.
    */
   public FencedDataSource fence(DataSource pool, boolean createNow) {
+    FencedDataSource fenced = FencedDataSource.builder(pool).schema(name).build();
+    database = pool;
+    if (createNow) {
+      create(fenced);
+    }
+    return fenced;
+  }
+
+  private void create(FencedDataSource fenced) {
     try {
-      FencedDataSource fenced = FencedDataSource.builder(pool).schema(name).build();
-      database = pool;
-      if (createNow) {
+      if (!exists) {
         fenced.create();
         exists = true;
       }
-      return fenced;
     } catch (SQLFeatureNotSupportedException e) {
       throw new IllegalStateException(e);
     } catch (SQLException | RuntimeException e) {
@@ -57,18 +64,20 @@ public final class TestJobSchema implements AutoCloseable {
     }
   }
 
-  public JobListener listener() {
-    return new JobListener() {
-      @Override
-      public void scheduled(JobDefinition job) {
-        exists = true;
-      }
-
-      @Override
-      public void handled(JobDefinition job) {
-        exists = true;
-      }
-    };
+  /** Does nothing unless the jobs were built on the result of {@link #fence}. */
+  public void adopt(Jobs jobs) {
+    DataSource pool = database;
+    if (pool != null) {
+      jobs.queueDatabase().useTestSchema(pool, () -> create(jobs.dataSource()));
+      var _ =
+          jobs.observe(
+              new JobListener() {
+                @Override
+                public void scheduled(JobDefinition job) {
+                  exists = true;
+                }
+              });
+    }
   }
 
   /** Waits briefly, because a test's database is often stopped before its context is closed. */

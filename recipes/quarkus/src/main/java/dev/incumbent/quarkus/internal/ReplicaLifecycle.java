@@ -68,7 +68,7 @@ final class ReplicaLifecycle {
   /** Closes them at the shutdown. */
   void adopt(Jobs created) {
     jobs = Optional.of(created);
-    var _ = created.observe(testSchema.listener());
+    testSchema.adopt(created);
   }
 
   private void prepare(FencedDataSource fenced, boolean createsTables) {

@@ -6,6 +6,7 @@ import dev.incumbent.spring.ClusterLock;
 import dev.incumbent.spring.LeaderLifecycle;
 import dev.incumbent.spring.LeaderOnly;
 import dev.incumbent.spring.PerShard;
+import dev.incumbent.spring.QueuedJob;
 import dev.incumbent.spring.Unfenced;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -39,7 +40,8 @@ public final class IgnoredAnnotations
           new Feature(LeaderOnly.class, "leaderOnlyPostProcessor", "runs on every replica"),
           new Feature(ClusterLock.class, "leaderOnlyPostProcessor", "runs without its lock"),
           new Feature(PerShard.class, "perShardPostProcessor", "runs on every replica"),
-          new Feature(ClusterJob.class, "clusterJobRegistrar", "is never scheduled"));
+          new Feature(ClusterJob.class, "clusterJobRegistrar", "is never scheduled"),
+          new Feature(QueuedJob.class, "clusterJobRegistrar", "never runs"));
 
   /** Not the bean, which is missing without the auto-configuration. */
   private final Misuses misuses = new Misuses(LeaderOnly.class.getPackageName());

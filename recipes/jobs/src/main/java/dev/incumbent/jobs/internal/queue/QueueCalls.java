@@ -191,7 +191,7 @@ public record QueueCalls(QueueDatabase database, QueueTransactions transactions)
   }
 
   private <T> T callAlone(String place, @Nullable WakeUp wakeUp, Call<T> call) throws SQLException {
-    DataSource pool = ApplicationPool.outsideTransactions(database.source());
+    DataSource pool = ApplicationPool.outsideTransactions(database.callers());
     try (var _ = new JtaSuspension(pool);
         Connection connection = pool.getConnection()) {
       return commit(connection, place, wakeUp, call);

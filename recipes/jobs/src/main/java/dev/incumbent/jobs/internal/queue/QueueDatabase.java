@@ -46,10 +46,35 @@ public final class QueueDatabase {
   private final boolean createsTable;
   private volatile @Nullable QueueSql sql;
   private volatile @Nullable Home home;
+  private volatile QueueTransactions transactions;
+  private volatile DataSource callers;
+  private volatile Runnable createSchema = () -> {};
 
   public QueueDatabase(JobTableAccess access, boolean createsTable) {
     this.access = access;
     this.createsTable = createsTable;
+    callers = access.source();
+    transactions = QueueTransactions.plain(callers);
+  }
+
+  public QueueCalls calls() {
+    return new QueueCalls(this, transactions);
+  }
+
+  /** Lets later {@link #calls} join a framework's transactions. */
+  public void joinThrough(QueueTransactions framework) {
+    transactions = framework;
+  }
+
+  /** For a test's temporary schema, whose fence the application's leaders have not claimed. */
+  public void useTestSchema(DataSource unfenced, Runnable create) {
+    callers = unfenced;
+    createSchema = create;
+  }
+
+  /** Where a call without a transaction gets its connection. */
+  public DataSource callers() {
+    return callers;
   }
 
   DataSource source() {
@@ -111,6 +136,7 @@ public final class QueueDatabase {
   String prepare() throws SQLException {
     Home known = home;
     if (known == null) {
+      createSchema.run();
       known = onNewThread(this::prepare);
       home = known;
     }

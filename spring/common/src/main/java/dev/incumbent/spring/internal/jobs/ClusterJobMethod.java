@@ -4,10 +4,13 @@ import dev.incumbent.fencing.Fence;
 import dev.incumbent.internal.Misuses;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobRun;
+import dev.incumbent.jobs.JobTask;
 import dev.incumbent.jobs.Jobs;
+import dev.incumbent.jobs.internal.schedule.JobOptions;
 import dev.incumbent.spring.ClusterJob;
 import dev.incumbent.spring.ClusterLock;
 import dev.incumbent.spring.LeaderOnly;
+import dev.incumbent.spring.QueuedJob;
 import dev.incumbent.spring.Unfenced;
 import dev.incumbent.spring.internal.BeanMethods;
 import dev.incumbent.spring.internal.FenceBeans;
@@ -23,9 +26,12 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -37,15 +43,24 @@ import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** One {@link ClusterJob} method. The constructor rejects what would not run as declared. */
+/**
+ * One {@link ClusterJob} or {@link QueuedJob} method. The constructor rejects what would not run as
+ * declared.
+ */
 public final class ClusterJobMethod {
+  static final List<Class<? extends Annotation>> ANNOTATIONS =
+      List.of(ClusterJob.class, QueuedJob.class);
+
   private static final List<Class<? extends Annotation>> CONFLICTING =
       List.of(Async.class, Scheduled.class, LeaderOnly.class);
 
@@ -55,6 +70,7 @@ public final class ClusterJobMethod {
   private static final ThreadLocal<@Nullable String> CURRENT_JOB = new ThreadLocal<>();
 
   private final String label;
+  private final Annotation declared;
   private final EmbeddedValueResolver placeholders;
   private final JobDefinition definition;
   private final Object bean;
@@ -68,12 +84,14 @@ public final class ClusterJobMethod {
       String beanName,
       Class<?> type,
       Method method,
-      ClusterJob annotation) {
+      Annotation declared) {
+    this.declared = declared;
+    ClusterJob annotation = options(declared);
     label = ClassUtils.getUserClass(type).getSimpleName() + "." + method.getName() + "()";
     placeholders = new EmbeddedValueResolver(beans);
     misuses = beans.getBean(Misuses.class);
-    BeanMethods.requireNotSuspending(method, "@ClusterJob");
-    BeanMethods.requireEffective(method, ClusterJob.class);
+    BeanMethods.requireNotSuspending(method, kind());
+    BeanMethods.requireEffective(method, declared.annotationType());
     try {
       requireRunnable(type, method);
       if (!beans.isSingleton(beanName)) {
@@ -99,14 +117,39 @@ public final class ClusterJobMethod {
       transaction =
           !isReplaced && Libraries.HAS_SPRING_JDBC
               ? ClusterJobTransaction.install(
-                  bean, type, method, ApplicationDatabase.findProxiedScope(beans, beanName))
+                  bean, type, method, kind(), ApplicationDatabase.findProxiedScope(beans, beanName))
               : Optional.empty();
+      if (takesBatch(method) && transaction.isEmpty() && !isReplaced) {
+        throw new IllegalArgumentException(
+            "A batch must commit as a whole. Add @Transactional, or take one JobRun.");
+      }
     } catch (IllegalArgumentException | DateTimeException e) {
       // Without the cause, because a failed start shows only the innermost message.
-      throw new IllegalStateException("@ClusterJob on " + label + ": " + e.getMessage());
+      throw new IllegalStateException(this + ": " + e.getMessage());
     }
-    boolean isLocked = AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class);
-    if (!isLocked && bean instanceof Advised proxy && !proxy.isFrozen()) {
+    watchDirectCalls(method);
+  }
+
+  /** A queued job has the options of a job that runs only on request. */
+  static ClusterJob options(Annotation declared) {
+    if (declared instanceof ClusterJob job) {
+      return job;
+    }
+    Map<String, Object> attributes =
+        new HashMap<>(AnnotationUtils.getAnnotationAttributes(declared));
+    attributes.put("cron", Scheduled.CRON_DISABLED);
+    return MergedAnnotation.of(ClusterJob.class, attributes).synthesize();
+  }
+
+  String kind() {
+    return "@" + declared.annotationType().getSimpleName();
+  }
+
+  private void watchDirectCalls(Method method) {
+    boolean mayOverlap =
+        declared instanceof QueuedJob
+            || AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class);
+    if (!mayOverlap && bean instanceof Advised proxy && !proxy.isFrozen()) {
       proxy.addAdvisor(0, advisor(method, this::warnOfDirectCall));
     }
   }
@@ -132,10 +175,27 @@ public final class ClusterJobMethod {
     return advisor;
   }
 
-  private static void requireRunnable(Class<?> type, Method method) {
+  private boolean takesBatch(Method method) {
+    return declared instanceof QueuedJob
+        && List.of(method.getParameterTypes()).equals(List.of(List.class))
+        && ResolvableType.forMethodParameter(method, 0).resolveGeneric(0) == JobRun.class;
+  }
+
+  private void requireRunnable(Class<?> type, Method method) {
+    if (declared instanceof QueuedJob queued) {
+      JobOptions.requireRange("batchSize", queued.batchSize(), 1, 1_000);
+      if (queued.batchSize() > 1 && !takesBatch(method)) {
+        throw new IllegalArgumentException("With batchSize, the method must take a List<JobRun>.");
+      } else if (AnnotatedElementUtils.hasAnnotation(method, ClusterJob.class)) {
+        throw new IllegalArgumentException(
+            "It also has @ClusterJob. Give each job its own method.");
+      }
+    }
     List<Class<?>> parameters = List.of(method.getParameterTypes());
     if (method.getReturnType() != void.class
-        || !(parameters.isEmpty() || parameters.equals(List.of(JobRun.class)))) {
+        || !(parameters.isEmpty()
+            || parameters.equals(List.of(JobRun.class))
+            || takesBatch(method))) {
       throw new IllegalArgumentException(
           "The method must return void, and take a JobRun or no parameter.");
     }
@@ -194,7 +254,7 @@ public final class ClusterJobMethod {
   void requireTransactionOn(DataSource source) {
     Optional<String> problem = transaction.flatMap(it -> it.findProblem(source));
     if (problem.isPresent()) {
-      throw new IllegalStateException("@ClusterJob on " + label + ": " + problem.get());
+      throw new IllegalStateException(this + ": " + problem.get());
     }
   }
 
@@ -204,9 +264,15 @@ public final class ClusterJobMethod {
    */
   void schedule(Jobs jobs, DataSource source, boolean awaitsLease) {
     if (transaction.isPresent()) {
-      jobs.scheduleWithOwnTransaction(
-          awaitsLease ? definition.withoutFastFailover() : definition,
-          observation.around(transaction.get().around(source, this::invoke)));
+      JobDefinition job = awaitsLease ? definition.withoutFastFailover() : definition;
+      JobTask task = observation.around(transaction.get().around(source, this::invoke));
+      if (declared instanceof QueuedJob queued) {
+        jobs.handleWithOwnTransaction(job, queued.batchSize(), task);
+      } else {
+        jobs.scheduleWithOwnTransaction(job, task);
+      }
+    } else if (declared instanceof QueuedJob) {
+      jobs.handle(definition, observation.around(this::invoke));
     } else {
       jobs.schedule(definition, observation.around(this::invoke));
     }
@@ -224,7 +290,10 @@ public final class ClusterJobMethod {
     CURRENT_JOB.set(run.job());
     try {
       invocable.invoke(
-          bean, invocable.getParameterCount() == 0 ? new Object[0] : new Object[] {run});
+          bean,
+          Stream.of(invocable.getParameterTypes())
+              .map(it -> it == List.class ? run.batch() : run)
+              .toArray());
     } catch (InvocationTargetException e) {
       Throwable thrown = e.getTargetException();
       Throwable cause = thrown instanceof UndeclaredThrowableException ? thrown.getCause() : null;
@@ -236,6 +305,6 @@ public final class ClusterJobMethod {
 
   @Override
   public String toString() {
-    return label;
+    return kind() + " on " + label;
   }
 }

@@ -12,7 +12,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * them.
  *
  * @param maxConcurrentRuns by default the pool's original size minus 6, but at least 1 and at most
- *     10
+ *     10. With a queued job, half of that difference if that is more than 4
  * @param application by default {@code spring.application.name}
  */
 @ConfigurationProperties("incumbent.jobs")

@@ -1,7 +1,9 @@
 package dev.incumbent.spring.internal.jobs;
 
 import dev.incumbent.internal.Misuses;
+import dev.incumbent.jobs.JobQueue;
 import dev.incumbent.jobs.Jobs;
+import dev.incumbent.jobs.internal.queue.QueueDatabase;
 import dev.incumbent.spring.CampaignSwitch;
 import dev.incumbent.spring.ClusterJob;
 import dev.incumbent.spring.LeaderElections;
@@ -33,7 +35,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
-/** Schedules the {@link ClusterJob} methods of all beans, lazy ones too, while the context runs. */
+/** Schedules the job methods of all beans, lazy ones too, while the context runs. */
 public final class ClusterJobRegistrar implements SmartLifecycle, CampaignParticipant {
   private final ConfigurableApplicationContext context;
   private final ConfigurableListableBeanFactory beans;
@@ -45,6 +47,7 @@ public final class ClusterJobRegistrar implements SmartLifecycle, CampaignPartic
   private final Set<String> scheduled = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Jobs jobs;
   private volatile Optional<ClusterJobLifecycle> lifecycle = Optional.empty();
+  private volatile Optional<QueueDatabase> queue = Optional.empty();
   private volatile boolean running;
 
   public ClusterJobRegistrar(
@@ -68,8 +71,15 @@ public final class ClusterJobRegistrar implements SmartLifecycle, CampaignPartic
     return created;
   }
 
+  /** Prepares the table at startup. A first call would need a second connection for that. */
+  public JobQueue adopt(QueueDatabase injected) {
+    queue = Optional.of(injected);
+    return JobQueue.of(injected.calls());
+  }
+
   @Override
   public synchronized void start() {
+    queue.ifPresent(QueueDatabase::requireUsable);
     if (methods == null) {
       methods = findMethods();
     }
@@ -140,12 +150,11 @@ public final class ClusterJobRegistrar implements SmartLifecycle, CampaignPartic
     if (!unscheduled.isEmpty()) {
       if (target == null) {
         throw new IllegalStateException(
-            "@ClusterJob on "
-                + unscheduled.peek()
+            unscheduled.peek()
                 + " needs a coordinator and a fenced DataSource. Set incumbent.coordinator (for"
                 + " example to datasource), and leave incumbent.fenced on.");
       }
-      warnIfSchedulingIsOff();
+      warnIfSchedulingIsOff(unscheduled.element().kind());
       boolean awaitsLease =
           beans.getBean(LeaderElections.class).hasUnfenced()
               || beans.getBean(CandidateProperties.class).settings().isAfterLease();
@@ -163,39 +172,41 @@ public final class ClusterJobRegistrar implements SmartLifecycle, CampaignPartic
   }
 
   /** An application that has turned its scheduling off probably expects no job to run either. */
-  private void warnIfSchedulingIsOff() {
+  private void warnIfSchedulingIsOff(String kind) {
     if (!BeanMethods.isSchedulingOn(beans)
         && beans.getBean(ClusterJobProperties.class).cronEnabled()
         && !(find(beans, Scheduled.class).isEmpty() && find(beans, Schedules.class).isEmpty())) {
       String cause =
-          "@EnableScheduling is off, so @Scheduled methods do not run here, but @ClusterJob methods do. To keep this replica from running jobs, set incumbent.campaign=false.";
-      beans.getBean(Misuses.class).warnOnce(ClusterJob.class, cause);
+          "@EnableScheduling is off, so @Scheduled methods do not run here, but %s methods do. To keep this replica from running jobs, set incumbent.campaign=false.";
+      beans.getBean(Misuses.class).warnOnce(ClusterJob.class, cause.formatted(kind));
     }
   }
 
-  public boolean hasJobs() {
-    return !find(beans, ClusterJob.class).isEmpty();
+  public boolean has(Class<? extends Annotation> annotation) {
+    return !find(beans, annotation).isEmpty();
   }
 
-  private record Declaration<A>(String bean, Class<?> type, Method method, A annotation) {}
+  private record Declaration(String bean, Class<?> type, Method method, Annotation annotation) {}
 
   private List<ClusterJobMethod> findMethods() {
-    List<Declaration<ClusterJob>> found = find(beans, ClusterJob.class);
-    List<String> names = found.stream().map(it -> it.annotation().name()).toList();
+    List<Declaration> found =
+        ClusterJobMethod.ANNOTATIONS.stream().flatMap(it -> find(beans, it).stream()).toList();
+    List<String> names =
+        found.stream().map(it -> ClusterJobMethod.options(it.annotation()).name()).toList();
     beans.getBean(HiddenJobs.class).rejectAllExcept(names);
     return found.stream()
         .map(it -> new ClusterJobMethod(beans, it.bean(), it.type(), it.method(), it.annotation()))
         .toList();
   }
 
-  private static <A extends Annotation> List<Declaration<A>> find(
-      ConfigurableListableBeanFactory beans, Class<A> annotation) {
-    List<Declaration<A>> found = new ArrayList<>();
+  private static List<Declaration> find(
+      ConfigurableListableBeanFactory beans, Class<? extends Annotation> annotation) {
+    List<Declaration> found = new ArrayList<>();
     for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
       Class<?> type = ScopedProxyUtils.isScopedTarget(name) ? null : findType(beans, name);
       if (type != null) {
         BeanMethods.annotated(type, annotation)
-            .forEach((method, it) -> found.add(new Declaration<>(name, type, method, it)));
+            .forEach((method, it) -> found.add(new Declaration(name, type, method, it)));
       }
     }
     return found;

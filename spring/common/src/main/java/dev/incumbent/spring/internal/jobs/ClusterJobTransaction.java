@@ -55,7 +55,7 @@ record ClusterJobTransaction(TransactionInterceptor transactions, Object bean, M
    * @throws IllegalArgumentException if {@code @Transactional} would have no effect
    */
   static Optional<ClusterJobTransaction> install(
-      Object bean, Class<?> type, Method method, Optional<String> scope) {
+      Object bean, Class<?> type, Method method, String kind, Optional<String> scope) {
     for (Object at = bean; at instanceof Advised proxy; at = AopProxyUtils.getSingletonTarget(at)) {
       for (Advisor advisor : proxy.getAdvisors()) {
         if (advisor.getAdvice() instanceof TransactionInterceptor transactions
@@ -69,8 +69,8 @@ record ClusterJobTransaction(TransactionInterceptor transactions, Object bean, M
     if (opensTransaction(new AnnotationTransactionAttributeSource(false), type, method)) {
       String why =
           scope.isPresent()
-              ? "has the scope '%s'. Move @ClusterJob and @Transactional to a singleton bean that calls this one."
-                  .formatted(scope.get())
+              ? "has the scope '%s'. Move %s and @Transactional to a singleton bean that calls this one."
+                  .formatted(scope.get(), kind)
               : "has no modifiable transaction proxy. Use a singleton bean and proxy-based transaction management, and inject the bean with @Lazy into post-processors and circular references.";
       throw new IllegalArgumentException(
           "The completion cannot join its transaction, because the bean " + why);
@@ -195,14 +195,18 @@ record ClusterJobTransaction(TransactionInterceptor transactions, Object bean, M
         TransactionSynchronizationManager.getResourceMap().entrySet()) {
       if (bound.getKey() instanceof DataSource source
           && bound.getValue() instanceof ConnectionHolder holder
-          && (source.equals(database)
-              || (database instanceof TransactionAwareDataSourceProxy aware
-                  && source.equals(aware.getTargetDataSource()))
-              || (source.isWrapperFor(database.getClass())
-                  && source.unwrap(database.getClass()).equals(database)))) {
+          && leadsTo(source, database)) {
         return Optional.of(holder);
       }
     }
     return Optional.empty();
+  }
+
+  static boolean leadsTo(DataSource source, DataSource database) throws SQLException {
+    return source.equals(database)
+        || (database instanceof TransactionAwareDataSourceProxy aware
+            && source.equals(aware.getTargetDataSource()))
+        || (source.isWrapperFor(database.getClass())
+            && source.unwrap(database.getClass()).equals(database));
   }
 }

@@ -6,6 +6,7 @@ import dev.incumbent.jobs.CronSchedule;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary;
 import dev.incumbent.jobs.Jobs;
+import dev.incumbent.jobs.QueueInfo;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.JobArguments;
 import dev.incumbent.spi.Secrets;
@@ -47,7 +48,23 @@ public class ClusterJobsEndpoint {
   @ReadOperation
   public Map<String, Object> list() {
     List<JobInfo> all = find(Jobs::list).orElse(List.of());
-    return Map.of("jobs", all.stream().map(ClusterJobsEndpoint::describe).toList());
+    List<QueueInfo> queued = find(it -> it.store().queue().list()).orElse(List.of());
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("jobs", all.stream().map(ClusterJobsEndpoint::describe).toList());
+    if (!queued.isEmpty()) {
+      json.put("queued", queued.stream().map(ClusterJobsEndpoint::describeQueued).toList());
+    }
+    return json;
+  }
+
+  private static Map<String, Object> describeQueued(QueueInfo job) {
+    return Map.of(
+        "name", job.name(),
+        "paused", job.paused(),
+        "due", job.due(),
+        "running", job.running(),
+        "failed", job.failed(),
+        "overdueSeconds", job.oldestDue().toSeconds());
   }
 
   /** One job with its newest 20 runs; null, which gives status 404, if there is no such job. */

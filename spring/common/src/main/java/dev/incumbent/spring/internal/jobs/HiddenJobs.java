@@ -1,6 +1,5 @@
 package dev.incumbent.spring.internal.jobs;
 
-import dev.incumbent.spring.ClusterJob;
 import dev.incumbent.spring.internal.BeanMethods;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +19,12 @@ public final class HiddenJobs implements BeanPostProcessor {
   public Object postProcessAfterInitialization(Object bean, String beanName) {
     Class<?> type = AopUtils.getTargetClass(bean);
     if (!seen.contains(type)) {
-      for (ClusterJob job : BeanMethods.annotated(type, ClusterJob.class).values()) {
-        beansByJob.put(job.name(), String.valueOf(beanName));
-        check(job.name(), String.valueOf(beanName));
+      for (var annotation : ClusterJobMethod.ANNOTATIONS) {
+        for (var declared : BeanMethods.annotated(type, annotation).values()) {
+          String job = ClusterJobMethod.options(declared).name();
+          beansByJob.put(job, String.valueOf(beanName));
+          check(job, String.valueOf(beanName));
+        }
       }
       seen.add(type);
     }

@@ -3,6 +3,7 @@ package dev.incumbent.spring.internal.jpa;
 import java.lang.StackWalker.StackFrame;
 import java.lang.reflect.Method;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
@@ -30,11 +31,25 @@ public final class FinishedTransaction {
             .anyMatch(it ->
                 it instanceof ResourceHolderSupport holder
                     && holder.isSynchronizedWithTransaction());
-    return isBound
-        && StackWalker.getInstance()
-            .walk(all -> all.filter(it -> BOUNDARIES.contains(it.getClassName())).findFirst())
-            .filter(it -> isCallback(it, "invokeAfter"))
-            .isPresent();
+    return isBound && isDirectlyInListener();
+  }
+
+  /** Whether the calling thread is in a listener of one, and in no transactional call since. */
+  public static boolean isDirectlyInListener() {
+    return isInListener(it -> BOUNDARIES.contains(it.getClassName()));
+  }
+
+  /** Whether the calling thread is in a listener of one, and in no commit since. */
+  public static boolean isInListener() {
+    return isInListener(
+        it -> isCallback(it, "invokeAfter") || it.getMethodName().equals("doCommit"));
+  }
+
+  private static boolean isInListener(Predicate<StackFrame> isBoundary) {
+    return StackWalker.getInstance()
+        .walk(all -> all.filter(isBoundary).findFirst())
+        .filter(it -> isCallback(it, "invokeAfter"))
+        .isPresent();
   }
 
   /** Whether the calling thread is in a listener whose exception Spring only logs. */
