@@ -9,16 +9,19 @@ import dev.incumbent.coordinators.jdbc.internal.MysqlHosts;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.MysqlReplication;
 import dev.incumbent.testing.MysqlServer;
 import dev.incumbent.testing.ServerProgram;
+import java.net.URI;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
@@ -135,6 +138,47 @@ abstract class StalledPrimaryContract {
     } finally {
       hosts.close();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"mysql, elector, localhost", "mariadb, clerk, LOCALHOST"})
+  final void s2_refusesAWritableReplicaThatComesBeforeThePrimary(
+      String driver, String user, String name) throws Exception {
+    pair.awaitReplica();
+    String url = replicaFirst(driver, user, name);
+    try (JdbcLeaseStore store = Stores.open(url, new StoreTimeouts(Duration.ofSeconds(20)))) {
+      assertThatThrownBy(store::clusterId)
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageContaining(pair.replica().port() + " is a writable replica")
+          .hasMessageContaining("read_only = ON");
+      assertThat(execute(pair.replica(), "SHOW TABLES FROM " + database)).isEmpty();
+      assertThat(execute(pair.primary(), "SHOW TABLES FROM " + database)).isEmpty();
+
+      execute(pair.replica(), "SET GLOBAL read_only = 1");
+      assertThat(store.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
+    }
+  }
+
+  @Test
+  final void keepsItsPrimaryWhenTheFirstHostReturnsAsAWritableReplica() throws Exception {
+    execute(pair.replica(), "SET GLOBAL read_only = 1");
+    pair.awaitReplica();
+    JdbcAddress address =
+        JdbcAddress.of(URI.create(replicaFirst("mariadb", "clerk", "Localhost")), Map.of());
+    try {
+      address.connect(TIMEOUTS).close();
+      execute(pair.replica(), "SET GLOBAL read_only = 0");
+      try (Connection again = address.connect(TIMEOUTS)) {
+        assertThat(again.getMetaData().getURL()).contains(":" + pair.primary().port());
+      }
+    } finally {
+      address.hosts().ifPresent(MysqlHosts::close);
+    }
+  }
+
+  private String replicaFirst(String driver, String user, String name) {
+    return pair.url(driver, database, user)
+        .replaceFirst("//([^,]+),[^:]+([^/]+)", "//" + name + "$2,$1");
   }
 
   @Test

@@ -39,6 +39,10 @@ final class WritableReplicaTest {
       assertThat(port(database)).isEqualTo(pair.primary().port());
       pair.awaitReplica();
 
+      String reversed = url.replaceFirst("//([^,]+),([^/]+)", "//$2,$1");
+      assertThatThrownBy(() -> port(DriverDataSource.of(reversed, Optional.empty(), Map.of())))
+          .hasMessageContaining("read_only = ON");
+
       // An agent opens a fence for each campaign.
       long checkers = countCheckers();
       for (int i = 0; i < 5; i++) {

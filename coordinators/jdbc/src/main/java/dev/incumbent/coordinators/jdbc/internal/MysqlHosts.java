@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  * writable and replicating while ours was writable and not replicating. That lasts until its
  * replication stops or ours is read-only, as in every failover.
  *
+ * <p>A process that has no such finding refuses to connect if the host in turn replicates, while
+ * another is writable and does not. It must not move on to that one: a process of 0.13.0 would stay
+ * on the replica, and each would elect a leader.
+ *
  * <p>Threads: thread-safe. All URLs of a process with the same list of hosts share the findings and
  * the thread of the checks, which ends when all of them are closed or unreachable.
  */
@@ -43,6 +47,10 @@ public final class MysqlHosts {
 
   private static final Logger LOG = System.getLogger(MysqlHosts.class.getName());
   private static final String CHECK_MILLIS = "10000";
+
+  /** A connection waits for this, so it is what a dead host costs elsewhere. */
+  private static final String SEARCH_MILLIS = "1000";
+
   private static final Map<String, Findings> FINDINGS = new ConcurrentHashMap<>();
 
   private static final String IDENTITY =
@@ -69,6 +77,18 @@ public final class MysqlHosts {
   /** Opens a connection to one host. */
   public interface Login {
     Connection open(String url, Properties properties) throws SQLException;
+  }
+
+  /** Refuses the whole URL: the caller must not try its further hosts. */
+  public static final class WritableReplicaException extends SQLException {
+    private static final long serialVersionUID = 1L;
+
+    WritableReplicaException(String replica, String primary) {
+      super(
+          "%s is a writable replica, and comes before the primary %s in the URL. %s"
+              .formatted(replica, primary, REMEDY),
+          MysqlSettings.MULTI_PRIMARY_STATE);
+    }
   }
 
   /** What all URLs of a process with the same list of hosts share. */
@@ -165,6 +185,7 @@ public final class MysqlHosts {
    *
    * @return false if the server is read-only
    * @throws SQLException also if it is a replica that must be skipped
+   * @throws WritableReplicaException if it is a replica that other processes may use
    */
   public boolean admit(String server, Connection connection) throws SQLException {
     if (servers.size() == 1) {
@@ -175,18 +196,47 @@ public final class MysqlHosts {
     }
     String host = MysqlLogins.hosts(server);
     String primary = findings.primaries.get(host);
-    if (primary != null
-        ? replicates(connection)
-        : isPresumedReplica(host) && saysItReplicates(connection)) {
-      throw new SQLException(
-          "%s is a writable replica, and is not used until its replication stops or %s is read-only"
-              .formatted(host, primary != null ? primary : firstHost),
-          "08001");
+    if (primary != null ? replicates(connection) : saysItReplicates(connection)) {
+      if (primary != null || isPresumedReplica(host)) {
+        throw skipped(host, primary != null ? primary : firstHost);
+      }
+      requireNoPrimaryBesides(server);
     }
     findings.primaries.remove(host);
     inUse = server;
     findings.add(this);
     return true;
+  }
+
+  private static SQLException skipped(String replica, String primary) {
+    return new SQLException(
+        "%s is a writable replica, and is not used until its replication stops or %s is read-only"
+            .formatted(replica, primary),
+        "08001");
+  }
+
+  /** A process that already uses that primary keeps it, as it would after the next check. */
+  private void requireNoPrimaryBesides(String replica) throws SQLException {
+    String host = MysqlLogins.hosts(replica);
+    for (String other : servers) {
+      if (!other.equals(replica) && saysItIsPrimary(other)) {
+        String primary = MysqlLogins.hosts(other);
+        if (!other.equals(inUse)) {
+          throw new WritableReplicaException(host, primary);
+        }
+        findings.primaries.put(host, primary);
+        throw skipped(host, primary);
+      }
+    }
+  }
+
+  private boolean saysItIsPrimary(String server) {
+    Properties properties = MysqlLogins.withTimeout(checkProperties.get(), SEARCH_MILLIS);
+    try (Connection connection = open(server, properties)) {
+      return identifyWritable(server, connection).isPresent() && !replicates(connection);
+    } catch (SQLException _) {
+      return false;
+    }
   }
 
   private boolean isPresumedReplica(String host) {
@@ -267,8 +317,7 @@ public final class MysqlHosts {
           return Optional.empty();
         }
         return Optional.of(
-            ("%s is a writable replica. This process skips it, but a new one could write to it"
-                    + " and break its replication")
+            "%s is a writable replica. This process skips it, but a new one cannot connect"
                 .formatted(host));
       }
     }
