@@ -23,16 +23,21 @@ import picocli.CommandLine.Option;
 final class FenceChecks {
   @Option(
       names = "--fence",
-      paramLabel = "JDBC-URL",
+      paramLabel = "URL",
       description =
-          "Check the protected tables and the pooler of this PostgreSQL database. Default: the "
+          "Check the protected tables and the pooler of this PostgreSQL database, or the replicas of this Kafka fence. Default: the "
               + "coordinator, if that is PostgreSQL.")
   private @Nullable String url;
 
-  /** Rejects a URL that is not PostgreSQL's. Returns empty if there is nothing to report. */
+  /**
+   * Rejects a URL that is not PostgreSQL's or Kafka's. Returns empty if there is nothing to report.
+   */
   List<Finding> run(GlobalOptions options, boolean isCoordinatorReadable, Duration timeout)
       throws InterruptedException {
     FenceLocation location = FenceLocation.of(url == null ? options.coordinatorUri() : url);
+    if (url != null && url.startsWith("kafka:")) {
+      return List.of(ReplicaCheck.run(location, options));
+    }
     if (url == null && !(isCoordinatorReadable && location.isPostgres())) {
       return List.of();
     }

@@ -29,10 +29,12 @@ record Finding(Check check, Grade grade, String detail, String remedy) {
     /** Printed only with {@code --fence}, or if the coordinator's database has protected tables. */
     PROTECTION,
     /** Printed only if the fence's database is behind Pgpool-II. */
-    PGPOOL;
+    PGPOOL,
+    /** Printed only if {@code --fence} is a Kafka fence. */
+    REPLICAS;
 
     boolean isOptional() {
-      return Set.of(FENCE, ATOMICITY, SNAPSHOT, PROTECTION, PGPOOL).contains(this);
+      return Set.of(FENCE, ATOMICITY, SNAPSHOT, PROTECTION, PGPOOL, REPLICAS).contains(this);
     }
   }
 

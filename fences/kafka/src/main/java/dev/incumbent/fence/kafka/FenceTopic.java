@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
@@ -19,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -28,6 +31,8 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +50,8 @@ final class FenceTopic implements AutoCloseable {
 
   /** Short, because a promotion may take only one TTL. */
   private static final long CONNECT_STEP_MILLIS = 400;
+
+  private static final short REPLICAS = 3;
 
   private static final Duration POLL = Duration.ofMillis(100);
 
@@ -174,7 +181,7 @@ final class FenceTopic implements AutoCloseable {
 
   /** Ends the producers of these holders. On return, their transactions are complete or aborted. */
   void fence(List<FenceState> holders) throws ExecutionException, InterruptedException {
-    Admin admin = clients.admin(route);
+    Admin admin = clients.fencer(route);
     try {
       // One call for each id: within a call, the client backs off between ids, for up to 1 s.
       List<KafkaFuture<Void>> calls =
@@ -201,14 +208,61 @@ final class FenceTopic implements AutoCloseable {
     }
   }
 
-  private boolean create(Admin admin) throws ExecutionException, InterruptedException {
+  private NewTopic describe(Optional<Short> replicas) {
     Map<String, String> settings = new TreeMap<>(RETENTION);
     // The command line has no compression libraries.
     settings.put("compression.type", "uncompressed");
     settings.put("unclean.leader.election.enable", "false");
-    NewTopic created = new NewTopic(topic, Optional.of(1), Optional.empty()).configs(settings);
+    return new NewTopic(topic, Optional.of(1), replicas).configs(settings);
+  }
+
+  /**
+   * Kafka's own default is one replica, whose broker every claim would need. The controller is
+   * asked what it accepts, because the list of brokers lacks one that is restarting.
+   *
+   * @return empty for the brokers' default
+   */
+  private Optional<Short> chooseReplicas(Admin admin)
+      throws ExecutionException, InterruptedException {
+    KafkaFuture<Integer> byDefault = validate(admin, Optional.empty()).replicationFactor(topic);
+    // A login without DescribeConfigs is not told the default.
+    if (!byDefault.isCompletedExceptionally() && byDefault.get() > 1) {
+      return Optional.empty();
+    }
+    for (short replicas = REPLICAS; replicas > 1; replicas--) {
+      try {
+        var _ = validate(admin, Optional.of(replicas));
+        return Optional.of(replicas);
+      } catch (ExecutionException e) {
+        if (!KafkaErrors.has(e, InvalidReplicationFactorException.class)
+            && !KafkaErrors.has(e, PolicyViolationException.class)) {
+          throw e;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private CreateTopicsResult validate(Admin admin, Optional<Short> replicas)
+      throws ExecutionException, InterruptedException {
+    CreateTopicsResult result =
+        admin.createTopics(
+            List.of(describe(replicas)), new CreateTopicsOptions().validateOnly(true));
+    result.all().get();
+    return result;
+  }
+
+  /** Empty if the topic does not exist. */
+  OptionalInt findReplicas() {
+    return reader.partitionsFor(topic).stream()
+        .filter(it -> it.partition() == 0)
+        .mapToInt(it -> it.replicas().length)
+        .findFirst();
+  }
+
+  private boolean create(Admin admin) throws ExecutionException, InterruptedException {
     try {
-      admin.createTopics(List.of(created)).all().get();
+      admin.createTopics(List.of(describe(chooseReplicas(admin)))).all().get();
       return true;
     } catch (ExecutionException e) {
       if (e.getCause() instanceof TopicExistsException) {

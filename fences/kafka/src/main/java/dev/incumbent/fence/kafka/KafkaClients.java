@@ -23,7 +23,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
 final class KafkaClients {
   private static final String TRANSACTIONAL_ID = ProducerConfig.TRANSACTIONAL_ID_CONFIG;
 
-  /** A request that fences a producer passes its timeout on as a transaction timeout. */
   private static final long MAX_TIMEOUT_MILLIS = 60_000;
 
   /** How long the topic's reader waits for a server before it tries another, by default. */
@@ -32,6 +31,7 @@ final class KafkaClients {
   private final Map<String, Object> producer = new HashMap<>();
   private final Map<String, Object> connection = new HashMap<>();
   private final int timeoutMillis;
+  private final int transactionMillis;
 
   /**
    * Validates the settings, without resolving or contacting a broker.
@@ -53,7 +53,9 @@ final class KafkaClients {
     producer.put("enable.idempotence", true);
     producer.putAll(settings);
     try {
-      var _ = new ProducerConfig(with(producer, Map.of(TRANSACTIONAL_ID, "validation")));
+      transactionMillis =
+          new ProducerConfig(with(producer, Map.of(TRANSACTIONAL_ID, "validation")))
+              .getInt(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG);
     } catch (ConfigException e) {
       throw new IllegalArgumentException("the Kafka settings are invalid: " + e.getMessage(), e);
     }
@@ -80,6 +82,15 @@ final class KafkaClients {
   Admin admin(Map<String, Object> route) {
     return Admin.create(
         with(with(connection, route), Map.of("default.api.timeout.ms", timeoutMillis)));
+  }
+
+  /**
+   * Opens an admin client that fences producers. It passes its request timeout on as a transaction
+   * timeout, which a broker rejects above its maximum. The user's own is known to be accepted.
+   */
+  Admin fencer(Map<String, Object> route) {
+    int millis = Math.clamp(transactionMillis, 1, timeoutMillis);
+    return admin(with(route, Map.of("request.timeout.ms", millis)));
   }
 
   Consumer<String, String> topicReader() {

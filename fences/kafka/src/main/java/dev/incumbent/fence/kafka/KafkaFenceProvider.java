@@ -53,7 +53,7 @@ public final class KafkaFenceProvider implements FenceProvider {
           properties.put("bootstrap.servers", form.group(1));
           return new KafkaClients(properties, settings.timeout());
         };
-    return new KafkaFence<>(new Reloading<>(files, loader), form.group(2));
+    return new KafkaFence<>(new Reloading<>(files, loader), form.group(2), System::nanoTime);
   }
 
   private static Map<String, String> load(String file) {

@@ -40,6 +40,7 @@ public final class KafkaTransaction<K, V> {
   private final Queue<Future<RecordMetadata>> sent = new ConcurrentLinkedQueue<>();
   private final WriterIdentity writer;
   private volatile boolean open = true;
+  private volatile boolean hasSent;
 
   /** One for all calls, because a timer for each record would cost more than sending it. */
   private final CallWatch watch;
@@ -70,6 +71,7 @@ public final class KafkaTransaction<K, V> {
     try {
       Future<RecordMetadata> result = producer.send(record);
       sent.add(result);
+      hasSent = true;
       return result;
     } finally {
       leave();
@@ -82,6 +84,9 @@ public final class KafkaTransaction<K, V> {
     enter();
     try {
       producer.sendOffsetsToTransaction(offsets, group);
+      if (!offsets.isEmpty()) {
+        hasSent = true;
+      }
     } finally {
       leave();
     }
@@ -120,6 +125,11 @@ public final class KafkaTransaction<K, V> {
       String message = "the transaction was not committed: a send outlasted the work's drain bound";
       throw Failure.of(FailureCode.UNAVAILABLE, message).toException();
     }
+  }
+
+  /** The broker never hears of a transaction that sends nothing. */
+  boolean hasSent() {
+    return hasSent;
   }
 
   void end() {

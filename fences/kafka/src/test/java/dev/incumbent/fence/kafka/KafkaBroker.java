@@ -10,8 +10,10 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.logging.Level;
@@ -26,6 +28,9 @@ final class KafkaBroker {
   static final String WIRE = "kafka wire";
 
   static final String PASSWORD = "not-to-be-shown";
+
+  /** The admin client's timeout, which it also sends as a transaction timeout. */
+  static final int REQUEST_MILLIS = 20_000;
 
   private static final Logger CLIENT_LOG = Logger.getLogger("org.apache.kafka");
   private static final String SETTINGS =
@@ -43,7 +48,6 @@ final class KafkaBroker {
       org.apache.kafka.common.security.plain.PlainLoginModule required user_app="%6$s";
       authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
       super.users=User:ANONYMOUS
-      log.dirs=%7$s
       log.cleaner.dedupe.buffer.size=2097152
       log.index.size.max.bytes=65536
       offsets.topic.replication.factor=1
@@ -65,39 +69,71 @@ final class KafkaBroker {
 
   final Admin admin;
 
-  private KafkaBroker() throws Exception {
+  private final String clusterId = Uuid.randomUuid().toString();
+  private final List<Process> processes = new ArrayList<>();
+  private final String settings;
+
+  KafkaBroker(String more) throws Exception {
     CLIENT_LOG.setLevel(Level.SEVERE);
     int wiredPort = StoreServer.freePort();
     wire = new TcpProxy(wiredPort);
-    Path directory =
-        Files.createTempDirectory(Files.createDirectories(Path.of("target")), "kafka")
-            .toAbsolutePath();
-    Path data = directory.resolve("data");
-    String settings =
+    settings =
         SETTINGS.formatted(
-            StoreServer.freePort(), port, loginPort, wiredPort, wire.port(), PASSWORD, data);
-    String file = Files.writeString(directory.resolve("broker.properties"), settings).toString();
-    Path log = directory.resolve("broker.log");
-    String id = Uuid.randomUuid().toString();
-    Process format = start(log, "kafka.tools.StorageTool", "format", "-t", id, "-c", file);
-    assertThat(format.waitFor()).as(Files.readString(log)).isZero();
-    Process broker = start(log, "kafka.Kafka", file);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> destroy(broker, data)));
-    Await.until(
-        "the broker listens",
-        () -> {
-          assertThat(broker.isAlive()).as("the broker runs: see " + log).isTrue();
-          return listens();
-        });
-    admin = Admin.create(Map.copyOf(settings(port)));
+                StoreServer.freePort(), port, loginPort, wiredPort, wire.port(), PASSWORD)
+            + more;
+    serve(settings, port);
+    Map<String, Object> client = new HashMap<>(settings(port));
+    client.put("request.timeout.ms", REQUEST_MILLIS);
+    admin = Admin.create(client);
     // Also creates the transaction log, which delays the first transaction by seconds.
     admin.describeCluster().nodes().get();
     admin.fenceProducers(List.of("warm-up")).all().get();
   }
 
+  void addSecondBroker() throws Exception {
+    int own = StoreServer.freePort();
+    String overrides =
+        """
+
+        process.roles=broker
+        node.id=2
+        listeners=DIRECT://127.0.0.1:%1$s
+        advertised.listeners=DIRECT://127.0.0.1:%1$s
+        """;
+    serve(settings + overrides.formatted(own), own);
+    Await.until("it has joined", () -> admin.describeCluster().nodes().get().size() == 2);
+  }
+
+  void stop() {
+    admin.close(Duration.ZERO);
+    wire.close();
+    processes.forEach(Process::destroyForcibly);
+  }
+
+  private void serve(String properties, int at) throws Exception {
+    Path directory =
+        Files.createTempDirectory(Files.createDirectories(Path.of("target")), "kafka")
+            .toAbsolutePath();
+    Path data = directory.resolve("data");
+    String text = properties + "\nlog.dirs=" + data;
+    String file = Files.writeString(directory.resolve("broker.properties"), text).toString();
+    Path log = directory.resolve("broker.log");
+    Process format = start(log, "kafka.tools.StorageTool", "format", "-t", clusterId, "-c", file);
+    assertThat(format.waitFor()).as(Files.readString(log)).isZero();
+    Process broker = start(log, "kafka.Kafka", file);
+    processes.add(broker);
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> destroy(broker, data)));
+    Await.until(
+        "the broker listens",
+        () -> {
+          assertThat(broker.isAlive()).as("the broker runs: see " + log).isTrue();
+          return listens(at);
+        });
+  }
+
   static synchronized KafkaBroker shared() throws Exception {
     if (shared == null) {
-      shared = new KafkaBroker();
+      shared = new KafkaBroker("");
     }
     return shared;
   }
@@ -134,7 +170,7 @@ final class KafkaBroker {
     return java(arguments).redirectErrorStream(true).redirectOutput(log.toFile()).start();
   }
 
-  private boolean listens() {
+  private static boolean listens(int port) {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       return socket.isConnected();
     } catch (IOException _) {

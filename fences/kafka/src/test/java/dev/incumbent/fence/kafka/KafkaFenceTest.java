@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -330,6 +331,35 @@ final class KafkaFenceTest {
       assertThatThrownBy(() -> fence.transaction(writer(1), it -> it.sendOffsets(later, group)))
           .isInstanceOf(StaleTokenException.class);
       assertThat(consumer.committed(later.keySet()).get(partition).offset()).isEqualTo(7);
+    }
+  }
+
+  /** A fenced id fails its producer as an expired one does, without a wait of days. */
+  @Test
+  void replacesOnlyAProducerThatHasSentNothingForAnHour() throws Exception {
+    AtomicLong minutes = new AtomicLong();
+    var clients = new KafkaClients(KafkaBroker.settings(scope.broker.port), AT_MOST);
+    LongSupplier nanos = () -> TimeUnit.MINUTES.toNanos(minutes.get());
+    try (var idle = new KafkaFence<String, String>(() -> clients, scope.fenceTopic, nanos);
+        FenceTopic topic = new FenceTopic(clients, scope.fenceTopic)) {
+      idle.create(SPACE);
+      idle.claim(TestClaims.of(1));
+      long entries = topic.read().end();
+      for (String value : List.of("first", "second")) {
+        minutes.addAndGet(59);
+        scope.send(idle, 1, value);
+      }
+      assertThat(topic.read().end()).as("no replacement has been recorded").isEqualTo(entries);
+
+      minutes.addAndGet(30);
+      idle.transaction(writer(1), _ -> {});
+      minutes.addAndGet(30);
+      topic.fence(List.of(idle.findState().orElseThrow()));
+      scope.send(idle, 1, "third");
+      scope.send(idle, 1, "fourth");
+      assertThat(topic.read().end()).isEqualTo(entries + 1);
+      assertThat(scope.committedUpTo("fourth"))
+          .containsExactly("first", "second", "third", "fourth");
     }
   }
 

@@ -16,13 +16,18 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** A new data topic, and the name of a new fence topic, in the shared broker. */
 final class KafkaScope implements AutoCloseable {
-  final KafkaBroker broker = KafkaBroker.shared();
+  final KafkaBroker broker;
   final String data = "orders-" + UUID.randomUUID();
   final String fenceTopic = data + "-fence";
   final TopicTail committed;
   private final Queue<KafkaFence<?, ?>> opened = new ConcurrentLinkedQueue<>();
 
   KafkaScope() throws Exception {
+    this(KafkaBroker.shared());
+  }
+
+  KafkaScope(KafkaBroker broker) throws Exception {
+    this.broker = broker;
     broker.admin.createTopics(List.of(new NewTopic(data, 1, (short) 1))).all().get();
     committed = new TopicTail(broker.port, data, "read_committed");
   }
