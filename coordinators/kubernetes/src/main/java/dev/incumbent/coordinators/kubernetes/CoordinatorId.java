@@ -79,7 +79,8 @@ final class CoordinatorId {
   /** Ensures that the id is stored. Must be called before a record with this id is created. */
   String keep() {
     for (int i = 0; i < ATTEMPTS; i++) {
-      Optional<String> found = api.get(LeaseNames.COORDINATOR).flatMap(CoordinatorId::of);
+      Optional<Lease> lease = api.get(LeaseNames.COORDINATOR);
+      Optional<String> found = lease.flatMap(CoordinatorId::of);
       kept = found;
       if (found.isPresent()) {
         return require(found.get(), LeaseNames.COORDINATOR);
@@ -89,7 +90,7 @@ final class CoordinatorId {
         return require(earlier.orElseThrow(StoredClusterId::missing), LeaseNames.COORDINATOR);
       }
       String id = earlier.orElseGet(CoordinatorId::random);
-      if (make(id)) {
+      if (store(id, lease)) {
         return require(id, LeaseNames.COORDINATOR);
       }
     }
@@ -104,12 +105,19 @@ final class CoordinatorId {
     return UUID.randomUUID().toString();
   }
 
-  private boolean make(String id) {
+  /**
+   * Returns false if another client has changed the Lease.
+   *
+   * @param empty the Lease, if it exists without an id, as a chart creates it
+   */
+  private boolean store(String id, Optional<Lease> empty) {
     try {
-      api.create(LeaseFormat.coordinator(id));
+      empty.ifPresentOrElse(
+          it -> api.patch(LeaseNames.COORDINATOR, LeaseFormat.addingId(LeaseView.of(it), id)),
+          () -> api.create(LeaseFormat.coordinator(id)));
       return true;
     } catch (KubernetesClientException e) {
-      if (e.getCode() == ApiErrors.CONFLICT) {
+      if (empty.isPresent() ? ApiErrors.mayBeConflict(e) : e.getCode() == ApiErrors.CONFLICT) {
         return false;
       }
       throw api.unwritten("the Lease " + LeaseNames.COORDINATOR, e);

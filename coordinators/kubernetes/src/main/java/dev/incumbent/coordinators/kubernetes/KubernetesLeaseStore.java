@@ -245,7 +245,7 @@ final class KubernetesLeaseStore implements LeaseStore, CandidateGuard {
     Optional<LeaseView> after = send(election, before, written);
     after.ifPresent(it -> seenLeases.see(election, it));
     if (after.isPresent()) {
-      pod.ifPresent(it -> tell(it, election, written.leading()));
+      pod.ifPresent(it -> tell(it, election, next.holder(), written.leading()));
     }
     return after.isPresent();
   }
@@ -287,8 +287,9 @@ final class KubernetesLeaseStore implements LeaseStore, CandidateGuard {
   }
 
   private static void tell(
-      LeaderPod pod, ElectionName election, Optional<LeaseSpecs.Leading> leading) {
-    if (leading.filter(LeaseSpecs.Leading::renewed).isPresent()) {
+      LeaderPod pod, ElectionName election, String holder, Optional<LeaseSpecs.Leading> leading) {
+    if (leading.filter(LeaseSpecs.Leading::renewed).isPresent()
+        && LeaderPod.hasLabel(election, holder)) {
       pod.leads(election, leading.get().token());
     } else {
       pod.sees(election, leading.map(LeaseSpecs.Leading::token).orElse(0L));

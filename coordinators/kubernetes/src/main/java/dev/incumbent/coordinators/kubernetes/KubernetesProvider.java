@@ -36,14 +36,16 @@ import java.util.Optional;
  * Leases. A record can have up to 176 KiB, which leaves about 19 KiB for other tools' annotations.
  * With the API server's default compaction, an election occupies under 1 MB.
  *
- * <p>The Lease {@code 0-incumbent-coordinator} holds the cluster id. If it is deleted, a running
- * client recreates it within 15 s. If a new client without {@code list} comes first, it creates
- * another id, and the old elections are rejected with an error that names the id to restore.
+ * <p>The Lease {@code 0-incumbent-coordinator} holds the cluster id. If a chart creates it empty,
+ * the first candidate adds the id. If it is deleted, a running client recreates it within 15 s. If
+ * a new client without {@code list} comes first, it creates another id, and the old elections are
+ * rejected with an error that names the id to restore.
  *
  * <p>With {@code ?pod=NAME}, the leader labels its pod and removes that label from other pods,
  * usually within a second of the grant, and again every 5 s. The label has the Lease's name,
- * shortened with a hash above 63 characters. Requests can reach a former leader, or a leader that
- * is not ready, so check the leadership in the pod and the token in the store.
+ * shortened with a hash above 63 characters. Locks, jobs and shards have none. Requests can reach a
+ * former leader, or a leader that is not ready, so check the leadership in the pod and the token in
+ * the store.
  *
  * <p>If another elector shares a Lease, each side waits until the other releases it, or leaves it
  * unchanged for {@code leaseDurationSeconds}. A paused election has the holder {@code

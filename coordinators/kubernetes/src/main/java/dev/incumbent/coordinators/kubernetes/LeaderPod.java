@@ -1,6 +1,8 @@
 package dev.incumbent.coordinators.kubernetes;
 
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.internal.ElectionKind;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.threads.internal.Daemon;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -55,6 +57,17 @@ final class LeaderPod {
     LeaderPod pod = new LeaderPod(pods, own);
     pod.lookAgainLater();
     return pod;
+  }
+
+  /**
+   * Locks, jobs and shards have no label. No Service selects them, and every change of a pod is
+   * sent to all who watch pods.
+   */
+  static boolean hasLabel(ElectionName election, String holder) {
+    ElectionKind kind = ElectionKind.of(election);
+    return !holder.endsWith(LockNames.CANDIDATE_SUFFIX)
+        && !kind.isJob()
+        && kind.findShardGroup().isEmpty();
   }
 
   /** Records that this process has just acquired or renewed the leadership. */

@@ -55,6 +55,11 @@ final class LeaseFormat {
         .build();
   }
 
+  /** Returns a JSON patch that adds the coordinator id to exactly {@code before}. */
+  static List<Map<String, Object>> addingId(LeaseView before, String id) {
+    return Written.annotating(before, Map.of(CLUSTER, id));
+  }
+
   /** Decodes the record. The Lease must contain one. */
   static StoredRecord stored(Lease lease, LeaseView view) {
     Map<String, String> record = lease.getMetadata().getAnnotations();
@@ -101,12 +106,23 @@ final class LeaseFormat {
           .build();
     }
 
-    /**
-     * Returns a JSON patch that replaces exactly {@code before}. The uid test detects a Lease that
-     * was deleted and recreated. The record version test detects a restore from a backup, after
-     * which the API server reuses resource versions.
-     */
+    /** Returns a JSON patch that replaces exactly {@code before}. */
     List<Map<String, Object>> replacing(LeaseView before) {
+      List<Map<String, Object>> steps = annotating(before, annotations);
+      if (!before.hasLabels()) {
+        steps.add(step("add", "/metadata/labels", Map.of()));
+      }
+      steps.add(step("add", "/metadata/labels/" + escaped(LABEL), "true"));
+      steps.add(step("add", "/spec", spec));
+      return steps;
+    }
+
+    /**
+     * The uid test detects a Lease that was deleted and recreated. The record version test detects
+     * a restore from a backup, after which the API server reuses resource versions.
+     */
+    private static List<Map<String, Object>> annotating(
+        LeaseView before, Map<String, String> annotations) {
       List<Map<String, Object>> steps = new ArrayList<>();
       steps.add(step("test", "/metadata/uid", before.uid()));
       steps.add(step("test", "/metadata/resourceVersion", before.resourceVersion()));
@@ -117,11 +133,6 @@ final class LeaseFormat {
         steps.add(step("add", "/metadata/annotations", Map.of()));
       }
       annotations.forEach((name, value) -> steps.add(step("add", annotation(name), value)));
-      if (!before.hasLabels()) {
-        steps.add(step("add", "/metadata/labels", Map.of()));
-      }
-      steps.add(step("add", "/metadata/labels/" + escaped(LABEL), "true"));
-      steps.add(step("add", "/spec", spec));
       return steps;
     }
 

@@ -2,7 +2,10 @@ package dev.incumbent.coordinators.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.testing.Leading;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -10,6 +13,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +85,32 @@ final class LeaderPodTest {
       one.close();
     }
     Leading.awaitThat("nobody's", () -> labelled(namespace).isEmpty());
+  }
+
+  /** One thread changes the pod in order, so the last label shows that the others were skipped. */
+  @Test
+  void locksJobsAndShardsNeverTouchThePod() throws Exception {
+    String namespace = cluster.newNamespace();
+    make(namespace, "web-0");
+    try (Coordinator one = Leading.connect(cluster.url(cluster.port(), namespace) + "&pod=web-0")) {
+      for (String names :
+          List.of("a/lock/7 a#lock", "named a#lock", "job/mail a", "a/shard/1 a", "a/member/1 a")) {
+        String[] pair = names.split(" ", -1);
+        CountDownLatch leads = new CountDownLatch(1);
+        var _ =
+            one.campaign(
+                CampaignConfig.of(new ElectionName(pair[0]), new CandidateName(pair[1])).build(),
+                leadership -> {
+                  leads.countDown();
+                  leadership.stopSignal().await();
+                });
+        leads.await();
+      }
+      Leadership _ = Leading.next(Leading.leaderships(one, "a"));
+      Leading.awaitThat("it is there", () -> labelled(namespace).equals(List.of("web-0")));
+      Pod pod = client.pods().inNamespace(namespace).withName("web-0").require();
+      assertThat(pod.getMetadata().getLabels()).containsOnlyKeys("app", LABEL);
+    }
   }
 
   /** A leader of before that wakes up within its own look may take the label away. */

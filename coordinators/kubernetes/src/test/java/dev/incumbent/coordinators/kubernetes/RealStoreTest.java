@@ -1,5 +1,7 @@
 package dev.incumbent.coordinators.kubernetes;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.incumbent.kit.store.LeaseStoreKit;
 import dev.incumbent.kit.store.StoreUnderTest;
 import io.fabric8.kubernetes.api.model.AuthInfo;
@@ -8,11 +10,16 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("kubernetes")
 final class RealStoreTest extends LeaseStoreKit {
@@ -69,6 +76,28 @@ final class RealStoreTest extends LeaseStoreKit {
                       KubernetesAddress.of(URI.create(cluster.urlAs(user, port, rotated))),
                       timeout);
                 });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{}", "{meta.helm.sh/release-name: shop}"})
+  void givesAnEmptyCoordinatorLeaseOneId(String annotations) throws Exception {
+    String namespace = cluster.newNamespace();
+    var address = KubernetesAddress.of(URI.create(cluster.url(cluster.port(), namespace)));
+    String manifest =
+        "apiVersion: coordination.k8s.io/v1\nkind: Lease\nmetadata: {name: %s, annotations: %s}";
+    try (KubernetesClient client = cluster.client();
+        var one = KubernetesLeaseStore.open(address, Duration.ofMinutes(1));
+        var two = KubernetesLeaseStore.open(address, Duration.ofMinutes(1))) {
+      var lease =
+          client
+              .resource(manifest.formatted(LeaseNames.COORDINATOR, annotations))
+              .inNamespace(namespace);
+      Map<String, String> expected = new HashMap<>(lease.create().getMetadata().getAnnotations());
+      var racing = CompletableFuture.supplyAsync(two::clusterId);
+      assertThat(one.clusterId()).isEqualTo(racing.get());
+      expected.put(LeaseFormat.CLUSTER, one.clusterId());
+      assertThat(lease.get().getMetadata().getAnnotations()).isEqualTo(expected);
+    }
   }
 
   /** A token is revoked with its service account. */
