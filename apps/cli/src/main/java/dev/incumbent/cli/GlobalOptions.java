@@ -1,5 +1,6 @@
 package dev.incumbent.cli;
 
+import dev.incumbent.client.store.UnusedStore;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.lease.LeaseTimings;
@@ -246,12 +247,29 @@ public final class GlobalOptions {
     return LeaseTimings.ofTtl(Duration.ofMillis(millis));
   }
 
-  /** Connects like {@link #connect()}, but creates no database, table or cluster id. */
+  /** Connects for one answer, and creates nothing. An unused store is empty. */
+  public Coordinator connectToRead() {
+    return UnusedStore.connectAsEmpty(() -> connectWithoutSetup(Optional.of(timeout())));
+  }
+
+  /** Connects like {@link #connectWithoutBound}, but waits until a candidate has used the store. */
+  public Coordinator connectToWatch() {
+    return connectWithoutSetup(givenTimeout());
+  }
+
+  /** Connects like {@link #connect()}, but an unused store is unavailable. Creates nothing. */
   public Coordinator connectToInspect() {
+    DatabaseFile.requireExisting(DatabaseFile.urlOf(coordinatorUri()));
+    return connectWithoutSetup(Optional.of(timeout()));
+  }
+
+  /**
+   * An administrator's tables would lock the application out, and its fences would reject an id
+   * that Redis derives from another host name.
+   */
+  private Coordinator connectWithoutSetup(Optional<Duration> callTimeout) {
     String uri = coordinatorUri();
-    DatabaseFile.requireExisting(DatabaseFile.urlOf(uri));
     boolean mayCreate = uri.matches("(?is)\\s*jdbc:h2:(?!.*;IFEXISTS=).*");
-    Optional<Duration> callTimeout = Optional.of(timeout());
     return connect(
         mayCreate ? uri.strip() + ";IFEXISTS=TRUE" : uri,
         new ClientConfig(

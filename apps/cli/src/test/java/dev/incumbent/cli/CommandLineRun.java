@@ -1,9 +1,14 @@
 package dev.incumbent.cli;
 
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spi.Coordinators;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +32,14 @@ public record CommandLineRun(int exitCode, String out, String err) {
     }
     all.addAll(words);
     return of(all.toArray(String[]::new));
+  }
+
+  /** Creates a store's tables and id, as its first candidate does. */
+  public static void setUpStore(String uri) {
+    ClientConfig config = ClientConfig.of("test").withTimeout(Duration.ofMinutes(1));
+    try (Coordinator client = Coordinators.connect(uri, config)) {
+      var _ = client.elections().list("", "", 1, Freshness.LINEARIZABLE).join();
+    }
   }
 
   /** Runs it. */

@@ -23,7 +23,7 @@ final class DeadFirstHostTest {
   @BeforeAll
   static void start() throws Exception {
     server = PostgresServer.begin();
-    assertThat(CommandLineRun.at(server.url(), "list", "--timeout", "60s").exitCode()).isZero();
+    CommandLineRun.setUpStore(server.url());
   }
 
   @AfterAll

@@ -80,7 +80,7 @@ final class PlantedPasswordTest {
   void everyCommandHidesThePasswordOfAWorkingUri() {
     String uri =
         "jdbc:h2:" + directory.resolve("db") + ";USER=app;PASSWORD=Sesame;DB_CLOSE_DELAY=5";
-    assertThat(CommandLineRun.at(uri, "list").exitCode()).isZero();
+    CommandLineRun.setUpStore(uri);
     everyCommand().forEach(line -> assertHidden(run(uri, line)));
     CommandLineRun observed = CommandLineRun.at(uri, "observe", "--timeout", "2s");
     assertThat(observed.err()).contains("connected to jdbc:h2:");

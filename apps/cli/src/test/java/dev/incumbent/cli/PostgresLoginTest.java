@@ -44,7 +44,7 @@ final class PostgresLoginTest {
     }
     server.stop();
     server.start();
-    assertSucceeds(run(server.url(), "list"));
+    CommandLineRun.setUpStore(server.url());
   }
 
   @AfterAll

@@ -1,7 +1,5 @@
 package dev.incumbent.client.store;
 
-import dev.incumbent.error.Failure;
-import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.UnavailableException;
 import java.util.Optional;
 import java.util.UUID;
@@ -41,10 +39,8 @@ public final class StoredClusterId {
 
   /** The error of a client that finds no id and may not create one. */
   public static UnavailableException missing() {
-    return new UnavailableException(
-        Failure.of(
-            FailureCode.UNAVAILABLE,
-            "no candidate has used this store yet. Check the URI, or start the application"));
+    return UnusedStore.failure(
+        "no candidate has used this store yet. Check the URI, or start the application");
   }
 
   /** Makes {@link #verify} neither create nor restore the key. */

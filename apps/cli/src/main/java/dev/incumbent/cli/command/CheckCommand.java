@@ -89,7 +89,7 @@ public final class CheckCommand implements Callable<Integer> {
     String id =
         grant != null || token != null ? grant : environment.get(WriterOptions.GRANT_VARIABLE);
     Optional<GrantId> askedGrant = Optional.ofNullable(id).map(GrantId::parse);
-    try (Coordinator coordinator = options.connect()) {
+    try (Coordinator coordinator = options.connectToRead()) {
       TokenVerdict verdict = ask(coordinator.elections(), name, asked, askedGrant);
       print(name, asked, verdict);
       return verdict.isCurrent() ? ExitCode.DONE : ExitCode.NO;

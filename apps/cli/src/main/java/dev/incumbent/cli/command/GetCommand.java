@@ -42,7 +42,7 @@ public final class GetCommand implements Runnable {
   @Override
   public void run() {
     WriterOptions.requireKey(key);
-    try (Coordinator coordinator = options.connect()) {
+    try (Coordinator coordinator = options.connectToRead()) {
       Freshness freshness = stale ? Freshness.STALE : Freshness.LINEARIZABLE;
       print(Waiting.on(coordinator.store().get(key, freshness)));
     }

@@ -51,7 +51,7 @@ public final class ObserveCommand implements Runnable {
   public void run() {
     List<ElectionName> names = elections.stream().map(ElectionName::new).toList();
     Printer printer = new Printer(options.output(), options.coordinator().toString());
-    try (Coordinator coordinator = options.connectWithoutBound()) {
+    try (Coordinator coordinator = options.connectToWatch()) {
       Observation observation = coordinator.elections().observe(names, printer);
       try {
         long startNanos = System.nanoTime();

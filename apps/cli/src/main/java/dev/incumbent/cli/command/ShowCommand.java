@@ -59,7 +59,7 @@ public final class ShowCommand implements Runnable {
     ElectionName given = new ElectionName(election);
     Output output = options.output();
     Freshness freshness = stale ? Freshness.STALE : Freshness.LINEARIZABLE;
-    try (Coordinator coordinator = options.connect()) {
+    try (Coordinator coordinator = options.connectToRead()) {
       ElectionName name = key.resolve(given, coordinator);
       Read<Optional<Elections.Listed>> read =
           Waiting.on(coordinator.elections().find(name, freshness));

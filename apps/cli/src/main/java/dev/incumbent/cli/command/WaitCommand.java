@@ -50,7 +50,7 @@ public final class WaitCommand implements Runnable {
   public void run() {
     ElectionName name = new ElectionName(election);
     Optional<CandidateName> wanted = Optional.ofNullable(holder).map(CandidateName::new);
-    try (Coordinator coordinator = options.connectWithoutBound();
+    try (Coordinator coordinator = options.connectToWatch();
         HolderWatch watch = new HolderWatch(coordinator, name)) {
       Elections.Listed listed = await(coordinator, watch, name, wanted);
       ElectionView.Holder found = listed.view().holder().orElseThrow();

@@ -1,5 +1,6 @@
 package dev.incumbent.cli.fence;
 
+import dev.incumbent.cli.DatabaseFile;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.ProcessText;
 import dev.incumbent.election.ElectionName;
@@ -96,6 +97,10 @@ public final class FenceLocation {
   /** Whether this fence's database can have protected tables. */
   public boolean isPostgres() {
     return uri.text().startsWith("jdbc:postgresql:");
+  }
+
+  boolean isMissingDatabase() {
+    return DatabaseFile.isMissing(uri.text());
   }
 
   boolean isJdbc() {

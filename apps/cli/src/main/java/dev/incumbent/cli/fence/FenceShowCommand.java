@@ -11,6 +11,7 @@ import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.ManagedFence;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,9 +37,11 @@ public final class FenceShowCommand implements Callable<Integer> {
       String missing =
           "fence scope '%s' does not exist: create it with 'incumbent fence create'"
               .formatted(fence.scope());
+      Callable<Optional<FenceState>> read =
+          target.isMissingDatabase() ? Optional::empty : fence::findState;
       FenceState state =
           target
-              .callWithin(target.timeout(options), FailureCode.UNAVAILABLE, fence::findState)
+              .callWithin(target.timeout(options), FailureCode.UNAVAILABLE, read)
               .orElseThrow(() -> Failure.of(FailureCode.NOT_FOUND, missing).toException());
       List<ProtectedTable> tables =
           target.isPostgres() ? new ProtectedTables(target, options).of(state.scope()) : List.of();

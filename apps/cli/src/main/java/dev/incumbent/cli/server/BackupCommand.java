@@ -170,7 +170,7 @@ public final class BackupCommand implements Runnable {
             throw new UncheckedIOException(e);
           }
         };
-    try (Coordinator coordinator = options.connect()) {
+    try (Coordinator coordinator = options.connectToRead()) {
       Waiting.on(
           coordinator
               .unwrap(SessionCoordinator.class)

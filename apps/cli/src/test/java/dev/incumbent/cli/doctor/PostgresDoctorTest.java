@@ -89,7 +89,7 @@ final class PostgresDoctorTest {
 
   @Test
   void reportsAReadOnlyUser() throws Exception {
-    assertThat(CommandLineRun.at(server.url(), "list").exitCode()).isZero();
+    CommandLineRun.setUpStore(server.url());
     sql("CREATE USER reader; GRANT SELECT ON ALL TABLES IN SCHEMA public TO reader");
     assertFails(
         CommandLineRun.at(as("reader"), "doctor"), "ok +read .*\nFAIL +write .*permission denied");
@@ -145,7 +145,7 @@ final class PostgresDoctorTest {
   @Test
   @Tag("long")
   void runsAJobThatWaitsOutAReadOnlyServer() throws Exception {
-    assertThat(CommandLineRun.at(server.url(), "list").exitCode()).isZero();
+    CommandLineRun.setUpStore(server.url());
     sql("ALTER SYSTEM SET default_transaction_read_only = on");
     sql("SELECT pg_reload_conf()");
     String[] run = {"run", "x", "--every", "1d", "--wait", "10m", "--", "true"};

@@ -224,7 +224,7 @@ class CronRunTest {
 
   @Test
   void waitsForAStoreThatRejectsWritesFromTheStart() throws Exception {
-    assertThat(CommandLineRun.at(uri, "list").exitCode()).isZero();
+    CommandLineRun.setUpStore(uri);
     try (Connection connection = DriverManager.getConnection(uri);
         Statement sql = connection.createStatement()) {
       sql.execute(

@@ -63,6 +63,7 @@ final class LostResultTest {
   }
 
   private RunProcess start(Redirect out, String arguments) throws IOException {
+    CommandLineRun.setUpStore("jdbc:sqlite:" + directory.resolve("elections.db"));
     List<String> line = new ArrayList<>(RunProcess.commandLine());
     line.addAll(List.of(arguments.split(" ")));
     Path log = directory.resolve("log");

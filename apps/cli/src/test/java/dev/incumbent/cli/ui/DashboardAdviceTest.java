@@ -458,7 +458,7 @@ class DashboardAdviceTest {
 
   private void useDatabase() {
     uri = "jdbc:sqlite:" + directory.resolve("app.db");
-    run("list");
+    CommandLineRun.setUpStore(uri);
     watch();
   }
 

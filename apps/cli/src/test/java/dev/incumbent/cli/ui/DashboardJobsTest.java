@@ -33,7 +33,7 @@ class DashboardJobsTest {
   @BeforeEach
   void createCoordinator() {
     uri = "jdbc:sqlite:" + directory.resolve("app.db");
-    assertThat(CommandLineRun.at(uri, "list").exitCode()).isZero();
+    CommandLineRun.setUpStore(uri);
   }
 
   /** The first command of each concern. */

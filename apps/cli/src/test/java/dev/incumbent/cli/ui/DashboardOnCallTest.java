@@ -54,7 +54,7 @@ class DashboardOnCallTest {
   @BeforeEach
   void start() {
     uri = "jdbc:sqlite:" + directory.resolve("app.db");
-    Assertions.assertThat(CommandLineRun.at(uri, "list").exitCode()).isZero();
+    CommandLineRun.setUpStore(uri);
     application = new JobsApplication(uri, uri);
     ui = new RunningUi(uri, "200ms", "60s");
     page = CHROMIUM.newPage();

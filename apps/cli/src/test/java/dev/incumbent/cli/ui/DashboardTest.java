@@ -64,7 +64,7 @@ class DashboardTest {
                 beforeEachRead(real, reads::incrementAndGet),
                 settings,
                 new Output(System.out, System.err, false, true))) {
-      assertThat(CommandLineRun.at(uri, "list").exitCode()).isZero();
+      CommandLineRun.setUpStore(uri);
       assertThat(reads).hasValue(0);
       Map<String, HttpPage.Route> pages = dashboard.pages();
       Await.until(() -> pages.get("/data/attention").render(Map.of()).text().contains("\"live\""));
@@ -191,7 +191,7 @@ class DashboardTest {
   @Test
   void noReplyContainsThePassword() {
     String h2 = "jdbc:h2:" + directory.resolve("db") + ";USER=app;PASSWORD=Sesame";
-    assertThat(CommandLineRun.at(h2, "list").exitCode()).isZero();
+    CommandLineRun.setUpStore(h2);
     assertHidden(h2, "\"live\"");
     assertHidden("postgres://app:Sesame@127.0.0.1:" + Ports.free() + "/db", "\"lost\"");
   }

@@ -17,6 +17,8 @@ import java.util.Optional;
  * LeadershipLostException}. Thread-safe.
  */
 final class StoreIdentity {
+  private static final int H2_MISSING = 90146;
+
   private final JdbcAddress address;
   private final StoreDialect dialect;
   private final StoreTimeouts timeouts;
@@ -59,7 +61,7 @@ final class StoreIdentity {
     if (cluster.isPresent() && before.isVacant()) {
       throw replaced();
     }
-    Connection connection = address.connect(timeouts);
+    Connection connection = connect(before);
     mysql.connected();
     if (!hasTables) {
       return new PooledConnection(connection, before);
@@ -90,6 +92,21 @@ final class StoreIdentity {
       return new PooledConnection(connection, place);
     } catch (SQLException | RuntimeException | Error e) {
       DriverConnections.discard(connection);
+      throw e;
+    }
+  }
+
+  /** A connection would create a missing file. H2 checks that itself, with {@code IFEXISTS}. */
+  private Connection connect(DatabasePlace place) throws SQLException {
+    if (!createsTables && place.isVacant()) {
+      throw StoreSchema.unused();
+    }
+    try {
+      return address.connect(timeouts);
+    } catch (SQLException e) {
+      if (!createsTables && dialect instanceof H2StoreDialect && e.getErrorCode() == H2_MISSING) {
+        throw StoreSchema.unused();
+      }
       throw e;
     }
   }

@@ -1,7 +1,9 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.client.store.UnusedStore;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates.SqlErrorKind;
+import dev.incumbent.error.UnavailableException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -54,12 +56,16 @@ final class StoreSchema {
 
   /** The cluster id, for a client that must create nothing. */
   static String requireCluster(Connection connection, StoreDialect dialect) throws SQLException {
-    return existingCluster(connection, dialect)
-        .orElseThrow(() ->
-            new SQLException(
-                "no candidate has used this database yet. Check the URL, or start the"
-                    + " application",
-                "08004"));
+    Optional<String> found = existingCluster(connection, dialect);
+    if (found.isEmpty()) {
+      dialect.requireNoOtherTables(connection);
+    }
+    return found.orElseThrow(StoreSchema::unused);
+  }
+
+  static UnavailableException unused() {
+    return UnusedStore.failure(
+        "no candidate has used this database yet. Check the URL, or start the application");
   }
 
   /** Empty if the tables were created manually or by a migration, and are still unused. */

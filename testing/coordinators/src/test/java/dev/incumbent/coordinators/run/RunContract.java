@@ -73,6 +73,25 @@ public abstract class RunContract {
     assertThat(gone.text()).contains("FAIL  reachable").doesNotContain(PASSWORD);
   }
 
+  @Test
+  public void commandsThatReadLeaveTheStoreUnused() throws Exception {
+    StoreServer server = begin();
+    try {
+      RunnableJar.Answer list = read(server, "list", "30s");
+      assertThat(list.exitCode()).as(list.text()).isZero();
+      assertThat(read(server, "observe", "5s").exitCode()).isZero();
+      assertThat(read(server, "status", "30s").text()).contains("available  unused");
+    } finally {
+      server.stop();
+    }
+  }
+
+  private RunnableJar.Answer read(StoreServer server, String command, String timeout)
+      throws Exception {
+    return RunnableJar.run(
+        folder, List.of(), command, "--coordinator", server.url(), "--timeout", timeout);
+  }
+
   /** No word of a library's, no stack trace, no secret: only lines that are for people. */
   private static void assertReadsWell(Replica replica) {
     assertThat(replica.said().lines()).allMatch(line -> line.matches(OURS));
