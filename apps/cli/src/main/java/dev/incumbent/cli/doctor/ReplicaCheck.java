@@ -5,8 +5,10 @@ import dev.incumbent.cli.doctor.Finding.Check;
 import dev.incumbent.cli.fence.FenceLocation;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.ManagedFence;
-import dev.incumbent.fencing.internal.ReplicatedFence;
+import dev.incumbent.fencing.internal.FenceReplicas;
+import dev.incumbent.spi.FenceProvider;
 import java.util.OptionalInt;
+import java.util.ServiceLoader;
 
 /** Checks that a Kafka fence does not depend on one broker. */
 final class ReplicaCheck {
@@ -14,10 +16,19 @@ final class ReplicaCheck {
 
   static Finding run(FenceLocation location, GlobalOptions options) {
     try (ManagedFence fence = location.open(options)) {
-      return judge(fence.scope(), ((ReplicatedFence) fence).findReplicas());
+      return judge(fence.scope(), kafka().findReplicas(fence));
     } catch (IncumbentException e) {
       return Finding.fail(Check.REPLICAS, location.redact(e.failure()).message(), "");
     }
+  }
+
+  private static FenceReplicas kafka() {
+    return ServiceLoader.load(FenceProvider.class).stream()
+        .map(ServiceLoader.Provider::get)
+        .filter(it -> it.schemes().contains("kafka"))
+        .map(FenceReplicas.class::cast)
+        .findFirst()
+        .orElseThrow();
   }
 
   static Finding judge(String topic, OptionalInt replicas) {

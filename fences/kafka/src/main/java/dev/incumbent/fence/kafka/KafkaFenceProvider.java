@@ -1,6 +1,7 @@
 package dev.incumbent.fence.kafka;
 
 import dev.incumbent.fencing.ManagedFence;
+import dev.incumbent.fencing.internal.FenceReplicas;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.FenceProvider;
 import dev.incumbent.spi.FenceSettings;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,7 +28,7 @@ import org.jetbrains.annotations.ApiStatus;
  * new client.
  */
 @ApiStatus.Internal
-public final class KafkaFenceProvider implements FenceProvider {
+public final class KafkaFenceProvider implements FenceProvider, FenceReplicas {
   private static final String BROKER = "(?:[\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}";
   private static final Pattern FORM =
       Pattern.compile(
@@ -54,6 +56,11 @@ public final class KafkaFenceProvider implements FenceProvider {
           return new KafkaClients(properties, settings.timeout());
         };
     return new KafkaFence<>(new Reloading<>(files, loader), form.group(2), System::nanoTime);
+  }
+
+  @Override
+  public OptionalInt findReplicas(ManagedFence fence) {
+    return ((KafkaFence<?, ?>) fence).findReplicas();
   }
 
   private static Map<String, String> load(String file) {
