@@ -25,6 +25,11 @@ public abstract class RunContract {
   /** A server of this test's own, or an aborted test where there is none. */
   protected abstract StoreServer begin() throws Exception;
 
+  /** A place on that server that no candidate has used. */
+  protected String unusedUrl(StoreServer server) {
+    return server.url();
+  }
+
   @Test
   public void l1_theOtherRunsTheJobAfterItsLeaderIsCutOffPausedAndKilled() throws Exception {
     StoreServer server = begin();
@@ -76,20 +81,19 @@ public abstract class RunContract {
   @Test
   public void commandsThatReadLeaveTheStoreUnused() throws Exception {
     StoreServer server = begin();
+    String url = unusedUrl(server);
     try {
-      RunnableJar.Answer list = read(server, "list", "30s");
+      RunnableJar.Answer list = read(url, "list", "30s");
       assertThat(list.exitCode()).as(list.text()).isZero();
-      assertThat(read(server, "observe", "5s").exitCode()).isZero();
-      assertThat(read(server, "status", "30s").text()).contains("available  unused");
+      assertThat(read(url, "observe", "5s").exitCode()).isZero();
+      assertThat(read(url, "status", "30s").text()).contains("available  unused");
     } finally {
       server.stop();
     }
   }
 
-  private RunnableJar.Answer read(StoreServer server, String command, String timeout)
-      throws Exception {
-    return RunnableJar.run(
-        folder, List.of(), command, "--coordinator", server.url(), "--timeout", timeout);
+  private RunnableJar.Answer read(String url, String command, String timeout) throws Exception {
+    return RunnableJar.run(folder, List.of(), command, "--coordinator", url, "--timeout", timeout);
   }
 
   /** No word of a library's, no stack trace, no secret: only lines that are for people. */

@@ -20,6 +20,11 @@ final class S3RunTest extends CrashContract {
     return SeaweedServer.shared();
   }
 
+  @Override
+  protected String unusedUrl(StoreServer server) {
+    return SeaweedServer.url("admin", server.port(), UUID.randomUUID().toString());
+  }
+
   @Test
   void doctorWaitsOutAWriteLimit(@TempDir Path directory) throws Exception {
     SeaweedServer server = SeaweedServer.shared();
