@@ -31,10 +31,11 @@ public interface Coordinator extends AutoCloseable {
    * The leadership then survives a longer outage of the coordinator. In return, a crashed leader is
    * replaced later, unless fast failover applies.
    *
-   * <p>Candidacies that ask for the same TTL share an additional session, which is renewed as often
-   * as the ordinary one and is closed with this client. If the coordinator's maximum is lower, the
-   * TTL is shortened to fit. The ordinary session is used instead if the application chose its TTL,
-   * if that TTL is at least as long, or if the client does not support additional sessions.
+   * <p>Candidacies that ask for the same TTL share an additional session, which is closed with this
+   * client. On a store, its renewal interval grows with the TTL, up to 4 s. If the coordinator's
+   * maximum is lower, the TTL is shortened to fit. The ordinary session is used instead if the
+   * application chose its TTL, if that TTL is at least as long, or if the client does not support
+   * additional sessions.
    *
    * @param longerTtl the preferred time to live; at most 1 h
    * @throws dev.incumbent.error.RejectedException also for a fifth different TTL besides 10 s and

@@ -10,6 +10,7 @@ import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.fencing.FencingToken;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -25,13 +26,22 @@ final class ShortHistoryTest {
   }
 
   private RecordState lead(StoreClient client, ElectionName name, String candidate, int times) {
+    return lead(client, name, candidate, times, EndReason.RESIGNED, "");
+  }
+
+  private RecordState lead(
+      StoreClient client,
+      ElectionName name,
+      String candidate,
+      int times,
+      EndReason reason,
+      String detail) {
     for (int i = 0; i < times; i++) {
       client.acknowledge();
       client.campaign(name, candidate, 0, false);
       world.run(10);
       client.request(new Operation.ReportPromoted(name, client.token()));
-      client.request(
-          new Operation.Release(name, client.token(), EndReason.RESIGNED, Optional.empty(), ""));
+      client.request(new Operation.Release(name, client.token(), reason, Optional.empty(), detail));
       world.run(10);
     }
     return RecordState.decode(name, world.stored(name).orElseThrow().body());
@@ -52,15 +62,28 @@ final class ShortHistoryTest {
   }
 
   @Test
-  void jobKeepsAllItsEndsAndAServiceAlsoItsEvents() {
+  void jobKeepsFourOrdinaryEndsAndAServiceAllEndsAndEvents() {
     RecordState job = lead(busy, new ElectionName("job/export"), "busy", 20);
     RecordState service = lead(busy, new ElectionName("door/lock/7"), "busy", 20);
 
-    assertThat(job.view().orElseThrow().history()).hasSize(16);
+    assertThat(job.view().orElseThrow().history()).hasSize(4);
     assertThat(job.eventsAfter(job.index() - 4)).isPresent();
     assertThat(job.eventsAfter(job.index() - 12)).isEmpty();
     assertThat(service.view().orElseThrow().history()).hasSize(16);
     assertThat(service.eventsAfter(service.index() - 12)).isPresent();
+  }
+
+  @Test
+  void jobKeepsAnEndWithADetailOrAFailureForAsLongAsAService() {
+    ElectionName noted = new ElectionName("job/noted");
+    ElectionName lost = new ElectionName("job/lost");
+    lead(busy, noted, "busy", 1, EndReason.RESIGNED, "the state of a job without a table");
+    lead(busy, lost, "busy", 1, EndReason.LOST, "");
+
+    for (ElectionName name : List.of(noted, lost)) {
+      assertThat(lead(busy, name, "busy", 15).view().orElseThrow().history()).hasSize(16);
+      assertThat(lead(busy, name, "busy", 1).view().orElseThrow().history()).hasSize(4);
+    }
   }
 
   @Test

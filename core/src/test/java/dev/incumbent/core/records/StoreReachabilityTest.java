@@ -15,8 +15,11 @@ final class StoreReachabilityTest {
     one.greet();
     assertThat(one.last(ServerMessage.Leader.class).ready()).isTrue();
     world.away(true);
-    world.run(2_000);
+    world.run(4_900);
+    assertThat(one.last(ServerMessage.Leader.class).ready()).as("before the idle probe").isTrue();
+    world.run(600);
     assertThat(one.last(ServerMessage.Leader.class).ready()).isFalse();
+    world.run(60_000); // The retries slow down, but not to the idle interval.
     world.away(false);
     world.run(1_000);
     assertThat(one.last(ServerMessage.Leader.class).ready()).isTrue();

@@ -25,6 +25,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SessionRulesTest {
   private static final FencingToken ONE = new FencingToken(1);
@@ -125,6 +127,33 @@ class SessionRulesTest {
     rig.open(A);
 
     assertThat(renewalsWithin(rig, 5_000)).isEqualTo(5);
+  }
+
+  /** The last TTL is above a store's maximum, to which the session would fall back. */
+  @ParameterizedTest
+  @CsvSource({"5, 10, 2", "5, 20, 4", "15, 20, 4", "30, 45, 6", "5, 600, 4"})
+  void aLongerLeaseOnAStoreIsRenewedAfterAFifthOfItsTtlOrSooner(int usual, int ttl, int seconds) {
+    OptionalLong none = OptionalLong.empty();
+    LeaseTimings timings = LeaseTimings.ofTtl(Duration.ofSeconds(usual));
+    ClientSettings settings = new ClientSettings(timings, "rig", List.of(A), none, none, false);
+    ClientRig rig = new ClientRig(settings.withLongerTtl(Duration.ofSeconds(ttl)), 7);
+    rig.welcome(A);
+    rig.leads(A, 1);
+    rig.campaign(1, Revocation.AFTER_LEASE);
+    rig.open(A);
+
+    assertThat(renewalsWithin(rig, 24_000)).isEqualTo(24 / seconds);
+  }
+
+  @Test
+  void aLongerLeaseOnAStoreAcceptsTheLargestMargin() {
+    OptionalLong none = OptionalLong.empty();
+    LeaseTimings timings =
+        new LeaseTimings(
+            Duration.ofSeconds(5), Duration.ofMillis(500), Duration.ofMillis(2_499), 0.1);
+    ClientSettings settings = new ClientSettings(timings, "rig", List.of(A), none, none, false);
+
+    assertThat(settings.withLongerTtl(Duration.ofSeconds(6)).timings().renewal()).hasMillis(600);
   }
 
   @Test
