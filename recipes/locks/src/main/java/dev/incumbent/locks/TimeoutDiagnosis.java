@@ -25,6 +25,19 @@ final class TimeoutDiagnosis {
   /** A campaign that has had no answer for this long indicates an outage. */
   private static final long SILENT_MILLIS = 750;
 
+  /** A read passes through several threads, so a holder that it has found explains this long. */
+  private static final long REUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The holder that an attempt was found to wait for. */
+  private record Rival(LockAttempt attempt, Bytes metadata, String description, long foundNanos) {
+    boolean explains(@Nullable LockAttempt latest) {
+      return attempt.equals(latest)
+          && !attempt.wasGranted()
+          && System.nanoTime() - foundNanos < REUSE_NANOS;
+    }
+  }
+
+  private volatile @Nullable Rival rival;
   private volatile @Nullable Future<Read<Optional<Elections.Listed>>> reading;
 
   /** {@code ahead} is what another thread wanted when this caller arrived. */
@@ -44,13 +57,12 @@ final class TimeoutDiagnosis {
           "Too many earlier calls are waiting for the coordinator or a fence, which may be overloaded or restarting. Try again later."
               + problem(config));
     }
-    String election = target.election().value();
-    String failure = timeout.getMessage();
-    for (WorkProblem it : config.coordinator().problems()) {
-      if (it.kind() == WorkProblem.Kind.CANNOT_CLAIM && it.name().equals(election)) {
-        failure = it.cause();
-      }
+    Rival known = rival;
+    if (known != null && known.explains(attempt) && timeout.getMessage() == null) {
+      return held(target, known.metadata, known.description);
     }
+    String election = target.election().value();
+    String failure = findClaimFailure(config, election).orElse(timeout.getMessage());
     if (failure != null) {
       return new LockTimeoutException(Reason.UNKNOWN, "The last attempt failed: " + failure);
     }
@@ -64,11 +76,8 @@ final class TimeoutDiagnosis {
       }
       ElectionView.Holder holder = read.value().flatMap(attempt::findRival).orElse(null);
       if (holder != null) {
-        return held(
-            target,
-            holder.metadata(),
-            "'%s'. Try again later. To outlast a holder that has crashed, a process that exits after this timeout must wait %s ms."
-                .formatted(holder.candidate(), holder.ttlMillis() * 3 / 2));
+        rival = new Rival(attempt, holder.metadata(), describe(holder), System.nanoTime());
+        return held(target, holder.metadata(), describe(holder));
       }
     }
     var local = Optional.ofNullable(attempt).flatMap(LockAttempt::caller).or(() -> ahead);
@@ -82,6 +91,18 @@ final class TimeoutDiagnosis {
         "Election '%s' may have another holder%s.".formatted(election, fence)
             + " After a restart of the database, a call also waits for one lease. Try again later."
             + problem(config));
+  }
+
+  private static Optional<String> findClaimFailure(LockConfig config, String election) {
+    return config.coordinator().problems().stream()
+        .filter(it -> it.kind() == WorkProblem.Kind.CANNOT_CLAIM && it.name().equals(election))
+        .map(WorkProblem::cause)
+        .reduce((_, later) -> later);
+  }
+
+  private static String describe(ElectionView.Holder holder) {
+    return "'%s'. Try again later. To outlast a holder that has crashed, a process that exits after this timeout must wait %s ms."
+        .formatted(holder.candidate(), holder.ttlMillis() * 3 / 2);
   }
 
   /** The problem may be that of another election. */

@@ -22,10 +22,12 @@ import dev.incumbent.locks.LockTimeoutException.Reason;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.testing.Await;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -214,6 +216,35 @@ class LockSettingsTest extends LockFixture {
     two.store.cut();
 
     assertThat(timeOut(remote, 2, ofSeconds(1)).reason()).isEqualTo(Reason.COORDINATOR_UNAVAILABLE);
+    holder.finish();
+  }
+
+  @Test
+  void k10_timeoutsBehindOneHolderShareADiagnosis() throws Exception {
+    AtomicLong diagnoses = new AtomicLong();
+    InvocationHandler counting =
+        (proxy, method, arguments) -> {
+          diagnoses.addAndGet(method.getName().equals("problems") ? 1 : 0);
+          return method.getName().equals("equals")
+              ? proxy == arguments[0]
+              : method.invoke(two.incumbent.coordinator(), arguments);
+        };
+    Class<?>[] types = {Coordinator.class};
+    Object counted = Proxy.newProxyInstance(types[0].getClassLoader(), types, counting);
+    Locks remote = orders(Incumbent.with((Coordinator) counted));
+    Holder holder = hold(orders(one.incumbent), 1);
+    Duration wait = Duration.ofMillis(1);
+    awaitReason(remote, 1, wait, Reason.KEY_HELD);
+
+    long startNanos = System.nanoTime();
+    diagnoses.set(0);
+    for (int i = 0; i < 50; i++) {
+      assertThat(timeOut(remote, 1, wait)).isNotNull();
+    }
+
+    assertThat(diagnoses.get())
+        .isLessThanOrEqualTo(1 + (System.nanoTime() - startNanos) / 100_000_000);
+    awaitReason(remote, neighbourOf(remote, 1), wait, Reason.ELECTION_SHARED);
     holder.finish();
   }
 
