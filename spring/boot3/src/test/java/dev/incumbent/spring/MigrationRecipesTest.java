@@ -57,11 +57,9 @@ class MigrationRecipesTest {
     try (Replica replica = Replica.start(beans, "a", url, TEST_PROPERTIES)) {
       Jobs jobs = replica.bean(Jobs.class);
       Reports reports = replica.bean(Reports.class);
-      // docs begin
       assertThat(jobs.list()).extracting(JobInfo::name).contains("report.acme");
       JobTester.run(jobs, "report.acme", Instant.now());
       assertThat(reports.sent()).containsExactly("acme");
-      // docs end
       JobTester.run(jobs, "summary", Instant.now());
       assertThat(reports.sent()).containsExactly("acme", "summary");
     }
@@ -132,7 +130,6 @@ class MigrationRecipesTest {
   }
 
   static class Schedules {
-    // docs begin
     @Bean
     ApplicationRunner reportSchedules(Jobs jobs, Reports reports) {
       return _ -> {
@@ -143,7 +140,6 @@ class MigrationRecipesTest {
         }
       };
     }
-    // docs end
   }
 
   static class Shop {
