@@ -6,6 +6,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.fence.jdbc.JdbcScript.Call;
 import dev.incumbent.fence.jdbc.JdbcScript.Kind;
+import dev.incumbent.fence.jdbc.internal.datasource.TransactionInvariants;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>Rows, counts, keys, warnings, errors and what other sessions see must be equal, except for the
  * permitted differences, which {@link DocumentedFence} models. A task has none. In another run a
- * successor claims at a random call, and nothing may commit afterwards.
+ * successor claims at a random call, and nothing may commit afterwards. The {@link
+ * TransactionInvariants} must hold after every call.
  */
 abstract class DifferentialContract {
   abstract Database database();
@@ -141,12 +143,13 @@ abstract class DifferentialContract {
       FencedScene scene, boolean isTask, JdbcScript script, ScriptSession session, Call call)
       throws Exception {
     Callable<String> work = () -> session.run(call);
-    if (call.id() < script.leadsFrom()) {
-      return call + " " + work.call();
-    }
-    return call
-        + " "
-        + (isTask ? FencedScene.inTask(scene.leadership(1), work) : scene.lead(1, work));
+    String outcome =
+        call.id() < script.leadsFrom()
+            ? work.call()
+            : isTask ? FencedScene.inTask(scene.leadership(1), work) : scene.lead(1, work);
+    TransactionInvariants.check(
+        scene.dataSource().state, session.connection(), call + " of " + script);
+    return call + " " + outcome;
   }
 
   /** A claim does not end a task's open transaction, whose DDL would block the test's query. */

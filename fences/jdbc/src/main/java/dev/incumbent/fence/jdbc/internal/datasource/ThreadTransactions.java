@@ -4,6 +4,8 @@ import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The transactions of the connections that each thread has taken from one data source and not
@@ -41,10 +43,12 @@ public final class ThreadTransactions {
     own.add(new WeakReference<>(transaction));
   }
 
+  Stream<Tracked> ofThread() {
+    return taken.get().stream().map(WeakReference::get).filter(Objects::nonNull);
+  }
+
   public boolean anyOpen() {
-    return taken.get().stream()
-        .map(WeakReference::get)
-        .anyMatch(it -> it != null && it.isOpen() && !it.end().isCallingListeners());
+    return ofThread().anyMatch(it -> it.isOpen() && !it.end().isCallingListeners());
   }
 
   /**
