@@ -30,6 +30,8 @@ final class TourRules {
               25,
               "A fenced transaction",
               15,
+              "A task's commit",
+              10,
               "The built-in cluster",
               25));
 

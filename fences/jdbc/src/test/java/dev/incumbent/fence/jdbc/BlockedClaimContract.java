@@ -76,7 +76,7 @@ abstract class BlockedClaimContract {
       holder.setAutoCommit(false);
       scene.fence().check(holder, Scene.writer(7));
       FenceDialect dialect = database().dialect().dialect();
-      int waiting = dialect.sessionId(overtaken);
+      int waiting = database().sessionId(overtaken);
       Future<?> update = CompletableFuture.runAsync(() -> raiseQuietly(scene, overtaken));
       Await.until("it waits", () -> isAnybodyWaitingFor(holder));
       assertThat(dialect.endHolders(second, waiting, scene.scope(), 6)).isEmpty();

@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc;
 
 import com.mysql.cj.jdbc.MysqlDataSource;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -66,7 +67,19 @@ interface Database {
   List<Integer> isolationLevels();
 
   default int sessionId(Connection session) throws SQLException {
-    return dialect().dialect().sessionId(session);
+    return idOf(session);
+  }
+
+  /** MySQL's id is an unsigned 32-bit number, and SQLite has none. */
+  static int idOf(Connection session) throws SQLException {
+    String query =
+        switch (SqlDialect.of(session)) {
+          case POSTGRESQL -> "SELECT pg_backend_pid()";
+          case MYSQL, MARIADB -> "SELECT CONNECTION_ID()";
+          case H2 -> "SELECT SESSION_ID()";
+          case SQLITE -> "SELECT 0";
+        };
+    return Integer.parseUnsignedInt(UnnamedStatements.column(session, query).getFirst());
   }
 
   /** Whether a session waits for what the one of this id has locked, where the database tells. */

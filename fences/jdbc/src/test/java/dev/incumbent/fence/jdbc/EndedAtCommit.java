@@ -45,7 +45,7 @@ final class EndedAtCommit extends DataSourceAround implements AutoCloseable {
       return;
     }
     races++;
-    int session = SqlDialect.of(connection).dialect().sessionId(connection);
+    int session = Database.idOf(connection);
     end.join();
     end = CompletableFuture.runAsync(() -> end(session));
     long at = System.nanoTime() + ThreadLocalRandom.current().nextLong(ABOUT_NANOS);

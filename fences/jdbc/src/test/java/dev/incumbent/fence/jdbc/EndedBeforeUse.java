@@ -21,7 +21,7 @@ final class EndedBeforeUse extends DataSourceAround {
   @Override
   Connection changed(Connection connection) throws SQLException {
     if (next.compareAndSet(true, false)) {
-      int session = SqlDialect.of(connection).dialect().sessionId(connection);
+      int session = Database.idOf(connection);
       database.run(database.endSession(session));
     }
     return connection;

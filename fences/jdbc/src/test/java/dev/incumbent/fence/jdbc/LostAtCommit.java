@@ -25,7 +25,7 @@ final class LostAtCommit extends DataSourceAround {
   }
 
   private void lose(Connection connection) throws SQLException {
-    int session = SqlDialect.of(connection).dialect().sessionId(connection);
+    int session = Database.idOf(connection);
     database.run(database.endSession(session));
     isLost = true;
   }

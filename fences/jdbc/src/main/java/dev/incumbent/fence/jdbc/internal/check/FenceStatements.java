@@ -5,8 +5,10 @@ import dev.incumbent.fence.jdbc.internal.claims.FenceDatabase;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.IdleRule;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceQueue;
+import dev.incumbent.fence.jdbc.internal.dialects.H2FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.SqliteFenceDialect;
 import dev.incumbent.fencing.internal.SqlFence;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -74,6 +76,9 @@ public final class FenceStatements {
   private static final String MARIADB_GET_ID =
       "{latest}INSERT IGNORE INTO {table} SELECT * FROM {table} WHERE scope = X'{scope}'";
 
+  private static final List<String> MARIADB =
+      Stream.concat(Stream.of(MARIADB_GET_ID), MYSQL.stream()).toList();
+
   /**
    * Locks a row that was claimed after the snapshot. Error 1020 would end the transaction instead,
    * and leave a connection in autocommit mode, where {@link #MYSQL_ABORT} has no effect.
@@ -108,19 +113,18 @@ public final class FenceStatements {
   public static Optional<SqlFence.Check> find(
       FenceDatabase database, String scope, Leadership leadership, Duration idleLimit) {
     FenceDialect dialect = database.dialects().known().orElse(null);
-    SqlFence.Check template;
-    if (dialect instanceof PostgresFenceDialect) {
-      template = new SqlFence.Check("postgresql", POSTGRES, POSTGRES_ABORT, List.of());
-    } else if (dialect instanceof MysqlFenceDialect mysql) {
-      template =
-          mysql.isMariadb()
-              ? new SqlFence.Check(
-                  "mariadb",
-                  Stream.concat(Stream.of(MARIADB_GET_ID), MYSQL.stream()).toList(),
-                  MYSQL_ABORT,
-                  List.of())
-              : new SqlFence.Check("mysql", MYSQL, MYSQL_ABORT, MYSQL_ABORT_PREPARED);
-    } else {
+    SqlFence.Check template =
+        switch (dialect) {
+          case PostgresFenceDialect _ ->
+              new SqlFence.Check("postgresql", POSTGRES, POSTGRES_ABORT, List.of());
+          case MysqlFenceDialect it when it.isMariadb() ->
+              new SqlFence.Check("mariadb", MARIADB, MYSQL_ABORT, List.of());
+          case MysqlFenceDialect _ ->
+              new SqlFence.Check("mysql", MYSQL, MYSQL_ABORT, MYSQL_ABORT_PREPARED);
+          case H2FenceDialect _, SqliteFenceDialect _ -> null;
+          case null -> null;
+        };
+    if (dialect == null || template == null) {
       return Optional.empty();
     }
     IdleRule rule = database.survey().idleRule();

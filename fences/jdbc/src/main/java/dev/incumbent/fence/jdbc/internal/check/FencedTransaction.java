@@ -22,7 +22,6 @@ import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.IdleRule;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.TaskLock;
-import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
@@ -122,9 +121,7 @@ public final class FencedTransaction {
 
   /** The check of a streamed query, whose snapshot it starts. */
   public void checkWithoutLock(WatchedConnection connection) throws SQLException {
-    FenceRowCheck.Hold read =
-        (dialect, same, scope, _, _) -> ((MysqlFenceDialect) dialect).read(same, scope);
-    var _ = check.hold(connection, writer, read, false);
+    var _ = check.hold(connection, writer, (it, same, scope, _, _) -> it.read(same, scope), false);
   }
 
   /**

@@ -5,7 +5,6 @@ import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
 import dev.incumbent.fence.jdbc.internal.connections.HelperThreads;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceTable;
-import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.Claim;
@@ -34,10 +33,6 @@ public record ClaimConfirmation(FenceDatabase database, String scope, Claim clai
   private static final String READ =
       "SELECT " + FenceTable.COLUMNS + ", %s FROM {table} WHERE scope = ?";
 
-  /** The lock is written to the WAL, but blocks no claim, and logical decoding ignores it. */
-  private static final String READ_AND_COMMIT =
-      READ.formatted(PostgresFenceDialect.SYNCHRONOUS) + " FOR KEY SHARE; COMMIT";
-
   /** How long the connection outlives the timeout, so that it can still be cancelled. */
   private static final int CANCEL_MILLIS = 250;
 
@@ -54,7 +49,7 @@ public record ClaimConfirmation(FenceDatabase database, String scope, Claim clai
       }
       int before = connection.getNetworkTimeout();
       long millis = WriterIdentity.of(claim).requireMillisLeft("the fence was not read") / 2 + 1;
-      boolean commits = dialect instanceof PostgresFenceDialect;
+      boolean commits = dialect.findConfirmingRead().isPresent();
       int graceMillis = commits ? CANCEL_MILLIS : 0;
       connection.setNetworkTimeout(Runnable::run, Math.toIntExact(millis + graceMillis));
       try {
@@ -95,7 +90,7 @@ public record ClaimConfirmation(FenceDatabase database, String scope, Claim clai
   private boolean readAndCommit(BorrowedConnection borrowed, FenceDialect dialect, long millis)
       throws SQLException {
     Connection connection = borrowed.connection();
-    String sql = dialect.table().sql(READ_AND_COMMIT);
+    String sql = dialect.findConfirmingRead().orElseThrow();
     CountDownLatch ended = new CountDownLatch(1);
     long startNanos = System.nanoTime();
     try (PreparedStatement statement = UnnamedStatements.prepare(connection, sql)) {

@@ -9,8 +9,7 @@ import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.EvictionReach;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.IdleRule;
-import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
-import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.Trait;
 import dev.incumbent.fence.jdbc.internal.drivers.PgpoolProbe;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.lang.System.Logger;
@@ -75,17 +74,14 @@ public final class ClaimSurvey {
     try {
       FenceDialect dialect = dialects.of(claims);
       changePrefix = dialect.changePrefix(claims);
-      if (dialect.limitsIdling()) {
+      if (dialect.has(Trait.LIMITS_IDLING)) {
         var _ = learnReach(claims);
       }
       if (config.schema().isEmpty()) {
         claimedSchema = dialect.tableSchema(claims);
         warnOfRivals(dialect.rivalSchemas(claims));
       }
-      if (dialect instanceof MysqlFenceDialect mysql && mysql.isMariadb()) {
-        String variable = "SHOW VARIABLES LIKE 'innodb_snapshot_isolation'";
-        hasSnapshotIsolation = !UnnamedStatements.column(claims, variable).isEmpty();
-      }
+      hasSnapshotIsolation = dialect.hasSnapshotIsolation(claims);
       done = true;
       // Runs last and is not retried, because the user may not be allowed to list sessions.
       if (!idleRule().unless().equals(EvictionReach.NO_SESSION)) {
@@ -133,7 +129,7 @@ public final class ClaimSurvey {
   /** The rule for the idle timeout of a transaction on this connection. */
   public IdleRule idleRule(Connection writes) throws SQLException {
     FenceDialect dialect = dialects.of(writes);
-    if (!dialect.limitsIdling() || config.keepIdleTimeout()) {
+    if (!dialect.has(Trait.LIMITS_IDLING) || config.keepIdleTimeout()) {
       return IdleRule.STRICT;
     }
     writers.inspect(writes);
@@ -158,8 +154,8 @@ public final class ClaimSurvey {
     writers.inspect(writes);
     boolean isDue =
         reach == null && config.claims() == config.writes() && !config.keepIdleTimeout();
-    return !(isDue && dialects.of(writes) instanceof PostgresFenceDialect postgres)
-        || postgres.pgpool.findDetaches(writes).isPresent();
+    Optional<PgpoolProbe> pgpool = isDue ? dialects.of(writes).findPgpool() : Optional.empty();
+    return pgpool.isEmpty() || pgpool.get().findDetaches(writes).isPresent();
   }
 
   private void startRefresh() {
@@ -177,7 +173,7 @@ public final class ClaimSurvey {
         : known.idleRule();
   }
 
-  /** Whether the server has MariaDB's {@code innodb_snapshot_isolation}, on or off. */
+  /** See {@link FenceDialect#hasSnapshotIsolation}. */
   public boolean hasSnapshotIsolation() {
     return hasSnapshotIsolation;
   }
@@ -189,7 +185,7 @@ public final class ClaimSurvey {
 
   /** The writers are other processes, so this checks each ordinary role that may use the fence. */
   public Optional<String> findIdleLimitCause() {
-    if (!(dialects.known().orElse(null) instanceof PostgresFenceDialect dialect)) {
+    if (!dialects.has(Trait.LIMITS_IDLING)) {
       return Optional.empty();
     }
     try (BorrowedConnection claims =
@@ -198,16 +194,8 @@ public final class ClaimSurvey {
       if (found.condition().equals(EvictionReach.NO_SESSION)) {
         return Optional.of(found.obstacle() + ". " + found.remedy());
       }
-      String query =
-          "SELECT rolname FROM pg_roles WHERE rolcanlogin AND NOT rolsuper AND NOT (%s) AND"
-              + " has_column_privilege(oid, to_regclass('{table}'), 'claimed_at', 'UPDATE')"
-              + " ORDER BY 1 LIMIT 3";
       List<String> roles =
-          UnnamedStatements.column(
-              claims.connection(),
-              dialect
-                  .table()
-                  .sql(query.formatted(found.condition().replace("session_user", "oid"))));
+          dialects.of(claims.connection()).unreachableWriters(claims.connection(), found);
       return Optional.of(
               "the agent's database user may not terminate the sessions of %s. Grant it pg_signal_backend."
                   .formatted(String.join(", ", roles)))
@@ -269,7 +257,7 @@ public final class ClaimSurvey {
       }
     }
     String consequence =
-        dialect.limitsIdling()
+        dialect.has(Trait.LIMITS_IDLING)
             ? "The database therefore ends any fenced transaction that stays idle for longer than"
                 + " the remaining lease, even a healthy leader's."
             : "A leader that pauses inside a transaction therefore blocks its successor until its"

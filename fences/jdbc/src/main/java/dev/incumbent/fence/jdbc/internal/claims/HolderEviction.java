@@ -4,14 +4,13 @@ import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.BlockingSession;
-import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
-import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
-import dev.incumbent.fence.jdbc.internal.dialects.SqliteFenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.Trait;
 import dev.incumbent.fence.jdbc.internal.drivers.PgpoolProbe;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
@@ -88,7 +87,7 @@ public final class HolderEviction implements Runnable {
   }
 
   private void evict() throws InterruptedException {
-    if (database.dialects().known().orElse(null) instanceof SqliteFenceDialect) {
+    if (database.dialects().has(Trait.SINGLE_WRITER)) {
       // There is no session to end. A connection could also open after the change has returned,
       // and would then create the file again if the caller has deleted it.
       trouble = "; it is held by the single writer, which stops only when its process exits";
@@ -97,8 +96,9 @@ public final class HolderEviction implements Runnable {
     }
     try (BorrowedConnection borrowed = database.borrowForEviction()) {
       FenceDialect dialect = database.dialects().of(borrowed.connection());
-      if (dialect instanceof PostgresFenceDialect postgres
-          && (postgres.pgpool.forbidsTermination(borrowed.connection()) || writersUsePgpool())) {
+      Optional<PgpoolProbe> pgpool = dialect.findPgpool();
+      if (pgpool.isPresent()
+          && (pgpool.get().forbidsTermination(borrowed.connection()) || writersUsePgpool())) {
         trouble = "; " + PgpoolProbe.OBSTACLE + ", so the claim waits for the idle timeout";
         isFailing = true;
         return;
@@ -136,7 +136,7 @@ public final class HolderEviction implements Runnable {
     }
     int waiting = attempt.raisingSession().orElse(0);
     try {
-      if (dialect instanceof MysqlFenceDialect) {
+      if (dialect.has(Trait.SLOW_SEARCH)) {
         database.searches.put(stopped, System.nanoTime());
       }
       var holders =

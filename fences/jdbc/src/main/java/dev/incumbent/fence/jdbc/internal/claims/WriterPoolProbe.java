@@ -4,7 +4,6 @@ import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fence.jdbc.internal.connections.BorrowedConnection;
 import dev.incumbent.fence.jdbc.internal.connections.HelperThreads;
 import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
-import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.PgpoolProbe;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
 import java.lang.System.Logger.Level;
@@ -47,7 +46,7 @@ final class WriterPoolProbe {
   /** Uses a writer's connection, or another one in the background if its transaction has begun. */
   void inspect(Connection writes) throws SQLException {
     if (isDue()
-        && dialects.of(writes) instanceof PostgresFenceDialect
+        && dialects.of(writes).findPgpool().isPresent()
         && (PostgresDriver.findIsInTransaction(writes).orElse(false)
             || probe.findDetaches(writes).isEmpty())) {
       var _ = start();

@@ -5,7 +5,6 @@ import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.fence.jdbc.internal.dialects.DialectSource;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ServerIdentity;
-import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -54,7 +53,7 @@ final class ServerIdentities {
   }
 
   boolean cancelsById() {
-    return dialects.known().filter(MysqlFenceDialect.class::isInstance).isPresent();
+    return dialects.has(FenceDialect.Trait.CANCELS_BY_ID);
   }
 
   /** The server of a pooled connection, cached by the underlying driver connection. */

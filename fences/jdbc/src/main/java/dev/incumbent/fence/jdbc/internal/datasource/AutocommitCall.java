@@ -71,7 +71,7 @@ final class AutocommitCall {
             && !hasStream
             && PostgresDriver.isBehind(target)
             && !SqlCommands.mayBeScript(commands.getFirst());
-    Lineage tasks = transaction.tasks.lineage;
+    Lineage tasks = transaction.tasks.lineage();
     try {
       return transaction.executeAlone(writer, commands, statement, isData, this::run);
     } catch (SQLException e) {
@@ -80,7 +80,7 @@ final class AutocommitCall {
       }
     }
     mayRetry = false;
-    transaction.tasks.lineage = tasks;
+    transaction.tasks.restore(tasks);
     return transaction.executeAlone(writer, commands, statement, isData, this::run);
   }
 

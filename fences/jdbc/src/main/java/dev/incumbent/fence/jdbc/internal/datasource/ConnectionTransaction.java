@@ -12,44 +12,34 @@ import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;
 import dev.incumbent.fence.jdbc.internal.connections.JtaEnlistment;
 import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
 import dev.incumbent.fence.jdbc.internal.datasource.ElectionRows.ElectionRow;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
-import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
+import dev.incumbent.fence.jdbc.internal.datasource.TransactionState.Locked;
+import dev.incumbent.fence.jdbc.internal.datasource.TransactionState.Refused;
+import dev.incumbent.fence.jdbc.internal.datasource.TransactionState.Unfenced;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.Trait;
 import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.sql.Statement;
 import java.sql.Wrapper;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The current transaction of a {@link FencedConnection}. The fence is checked before the first
  * statement that belongs to a leadership, and again at the commit (S-3). A transaction that was
- * already open at that statement is <em>adopted</em>: it is fenced from there to its end.
+ * already open at that statement is <em>adopted</em>: it is fenced from there to its end. {@link
+ * TransactionState} has the states and their transitions.
  *
- * <pre>
- * state     event                                     next
- * unlocked  a leader's statement, or commit of work   locked, if the check passes
- * locked    a savepoint older than the lock ends      doubtful
- * doubtful  a statement or a commit                   locked, if the check passes
- * locked    a commit passes its check                 unlocked
- * locked    its JTA transaction ends                  unlocked
- * any       a check fails, or an error ends the work  refused, and rolled back immediately
- * refused   a statement or a commit                   refused; the call repeats the refusal
- * refused   autocommit is enabled                     unlocked, unless that hides lost work
- * any       the caller rolls back                     unlocked
- * any       a statement in autocommit mode ends       unlocked
- * </pre>
- *
- * <p>The end of a lease changes no state, but every later check fails. So in an unlocked or
- * doubtful transaction, the leader's next statement or commit of work is refused. A locked one
- * still runs statements, but its commit is refused; a JTA commit bypasses this class, and only the
- * lock protects it. A successor's claim waits for the lock or ends the session. PostgreSQL can also
- * end a session that idles for longer than the lease that remained at the check. A refused
- * transaction keeps its refusal.
+ * <p>The end of a lease changes no state, but every later check fails. So unless the transaction is
+ * locked, the leader's next statement or commit of work is refused. A locked one still runs
+ * statements, but its commit is refused; a JTA commit bypasses this class, and only the lock
+ * protects it. A successor's claim waits for the lock or ends the session. PostgreSQL can also end
+ * a session that idles for longer than the lease that remained at the check. A refused transaction
+ * keeps its refusal.
  *
  * <p>Repeating a refusal keeps a later commit from looking like a success. The caller's rollback
  * then always succeeds, because frameworks would hide the refusal behind its error. JTA forbids a
@@ -69,51 +59,27 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
   private final DriverSession session;
   private final JtaEnlistment enlistment;
 
-  /** Held exactly while locked or doubtful. */
   final TransactionLock lock;
-
   final TransactionTasks tasks;
   final CommitReport report;
 
-  /** The transaction's leadership, from its first fenced call until {@link #reset}. */
-  private @Nullable NestedWriters writer;
-
-  /** Why the transaction was rolled back; present exactly while refused. */
-  private @Nullable Exception refusal;
-
-  /** Only while refused: work was undone, and no failed commit has reported that yet. */
-  private boolean hasUnreportedLoss;
-
-  /** Work or a savepoint precedes the lock. Stays set when the transaction is adopted. */
-  private boolean hasUnfencedWork;
-
-  /** The transaction is that of {@link #executeAlone}. */
-  private boolean isAlone;
-
-  /** {@link #tryMakeReadOnly} has succeeded, and no error can have ended the transaction since. */
-  boolean isReadOnly;
-
-  private Demarcation demarcation = Demarcation.JDBC;
-
-  /** SQL text has turned autocommit off, unnoticed by MySQL's driver. Outlasts transactions. */
-  private boolean isManualByCommand;
-
+  private TransactionState state = new Unfenced(false);
   private volatile boolean closed; // Never cleared; ThreadTransactions reads it on another thread.
   private final ThreadTransactions.End end = new ThreadTransactions.End();
 
   ConnectionTransaction(
       WatchedConnection watched,
-      DataSourceState state,
+      DataSourceState source,
       AuditedStatements audit,
       JtaEnlistment enlistment) {
     this.watched = watched;
     this.target = watched.connection();
-    this.rows = state.rows();
-    this.report = new CommitReport(state.jtaWrites(), this::checkedLeaderships);
+    this.rows = source.rows();
+    this.report = new CommitReport(source.jtaWrites(), this::checkedLeaderships);
     this.audit = audit;
     this.session = new DriverSession(target, rows);
     this.lock = new TransactionLock(watched, rows, audit);
-    this.tasks = new TransactionTasks(this, target, state, audit, session);
+    this.tasks = new TransactionTasks(this, target, source, audit, enlistment);
     this.enlistment = enlistment;
   }
 
@@ -123,8 +89,8 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
 
   /** Starts over if the JTA transaction has changed. A refusal outlasts that. */
   void followManager() throws SQLException {
-    if (writer != null && refusal == null && enlistment.hasChanged()) {
-      audit.committed(lock.isHeld());
+    if (writer() != null && !isRefused() && enlistment.hasChanged()) {
+      audit.committed(isHeld());
       reset();
       watched.forgetDriver();
     }
@@ -132,18 +98,11 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
 
   /** The leadership that the open transaction belongs to; null if there is none. */
   @Nullable NestedWriters writer() {
-    return writer;
+    return state.writer();
   }
 
-  /** Whether each statement commits by itself. */
-  boolean isInAutocommit() throws SQLException {
-    return target.getAutoCommit() && !isBegunByCommand();
-  }
-
-  /** Records SQL text that begins a transaction in autocommit mode, and leaves it open. */
-  void noteBegunByCommand() {
-    tasks.mayHaveEndedUnseen = false;
-    demarcation = Demarcation.BEGIN_COMMAND;
+  boolean isHeld() {
+    return state.held() != null;
   }
 
   /** Records a statement that is about to run without the fence. */
@@ -153,23 +112,18 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
       if (SqlCommands.commits(sql)) {
         audit.committed(false);
       }
-      audit.rolledBack();
-      reset();
-      tasks.mayHaveEndedUnseen |= !target.getAutoCommit();
+      rolledBack();
+      if (!target.getAutoCommit()) {
+        session.notePossibleEnd();
+      }
     } else if (!target.getAutoCommit()) {
-      hasUnfencedWork = true;
+      state = state.workedUnfenced();
     } else if (SqlCommands.onlyBeginsTransaction(sql)) {
-      noteBegunByCommand();
-    } else if (isBegunByCommand() && !SqlCommands.isPlain(sql) && SqlCommands.isDefinition(sql)) {
-      tasks.mayHaveEndedUnseen = true;
-    }
-  }
-
-  /** Records a statement that has succeeded without the fence. */
-  void noteExecutedUnfenced(String sql) throws SQLException {
-    if (SqlCommands.setsAutocommit(sql)) {
-      isManualByCommand = !SqlCommands.enablesAutocommit(sql) && target.getAutoCommit();
-      tasks.isAutocommitByCommand = SqlCommands.enablesAutocommit(sql) && !target.getAutoCommit();
+      session.demarcate(Demarcation.BEGIN_COMMAND);
+    } else if (session.isBegunByCommand()
+        && !SqlCommands.isPlain(sql)
+        && SqlCommands.isDefinition(sql)) {
+      session.notePossibleEnd();
     }
   }
 
@@ -178,14 +132,14 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
   }
 
   void auditEndOnDriver(boolean commits) {
-    audit.endedOnDriver(commits, lock.isHeld());
+    audit.endedOnDriver(commits, isHeld());
   }
 
   /** Reports executed statements to the open audits, if there are any. */
   void audit(List<String> commands) {
     if (audit.isOn()) {
-      commands.forEach(sql -> audit.add(sql, lock.isHeld()));
-      if (session.hasCommitted(commands, isBegunByCommand())) {
+      commands.forEach(sql -> audit.add(sql, isHeld()));
+      if (session.hasCommitted(commands)) {
         audit.committed(false);
       }
     }
@@ -202,13 +156,9 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
       return;
     }
     NestedWriters owner = admit(worker);
-    if (lock.isCertain() && !PostgresDriver.findIsInTransaction(target).orElse(true)) {
+    if (state instanceof Locked && !PostgresDriver.findIsInTransaction(target).orElse(true)) {
       // Whatever has ended the transaction may commit the next one too. Our commit still fails.
-      try {
-        var _ = lock.checkRows(false, demarcation == Demarcation.ONE_STATEMENT);
-      } catch (SQLException | IncumbentException e) {
-        throw checked(refuse(e));
-      }
+      orRefuse(() -> lock.checkRows(false, isOneStatement()));
     }
     ensureLocked(owner);
   }
@@ -219,11 +169,10 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
    * @param mayDefer false for a batch, and in autocommit mode
    */
   void enter(NestedWriters worker, List<String> commands, boolean mayDefer) throws SQLException {
-    boolean isPostgres = rows.dialect(target) instanceof PostgresFenceDialect;
-    List<String> leading = isPostgres ? lock.prelude.add(commands) : List.of();
+    List<String> leading = session.has(Trait.HAS_PRELUDE) ? lock.prelude.add(commands) : List.of();
     if (leading.isEmpty()) {
       enter(worker);
-    } else if (!lock.isHeld() && mayDefer && SqlCommands.mayPrecedeCheck(commands.getFirst())) {
+    } else if (!isHeld() && mayDefer && SqlCommands.mayPrecedeCheck(commands.getFirst())) {
       if (!defersCheck(admit(worker), commands.getFirst())) {
         enter(worker);
       }
@@ -244,17 +193,14 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
    * keeps them, and locks the rows of the batch's other {@code fillers} here.
    */
   NestedWriters admitBatch(NestedWriters worker, List<FencedWriter> fillers) throws SQLException {
+    NestedWriters writer = writer();
     if (writer == null) {
       return worker.with(fillers);
     }
     List<FencedWriter> others = writer.missing(fillers);
     if (!others.isEmpty()) {
       enter(worker);
-      try {
-        lock.extend(others);
-      } catch (SQLException | IncumbentException e) {
-        throw checked(refuse(e));
-      }
+      orRefuse(() -> lock.extend(others));
     }
     return worker;
   }
@@ -271,6 +217,7 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
   /** Returns the leadership that the transaction belongs to, if {@code worker} may use it. */
   private NestedWriters admit(NestedWriters worker) throws SQLException {
     requireNotRefused();
+    NestedWriters writer = writer();
     if (writer != null) {
       writer.requireCovers(worker);
     }
@@ -279,35 +226,50 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
 
   private void begin(NestedWriters worker) throws SQLException {
     enlistment.requireHooks();
-    writer = worker;
+    state = state.admitted(worker);
     // First, or the watch could take the end of the last JTA transaction for the end of this one.
     enlistment.remember();
     watched.beginTransaction(worker.combined());
     lock.selectRows(worker);
   }
 
+  /** Fails if the transaction that first took the lock has ended unseen. */
   private void ensureLocked(NestedWriters worker) throws SQLException {
-    if (lock.isCertain()) {
+    if (state instanceof Locked) {
       return;
     }
-    boolean adopts = !lock.isHeld() && hasUnfencedWork;
+    LockedFence earlier = state.held();
+    boolean adopts = earlier == null && state.hasUnfencedWork();
     try {
       begin(worker);
-      lock.acquire(adopts, demarcation == Demarcation.ONE_STATEMENT);
+      LockedFence held = lock.checkRows(adopts, isOneStatement());
+      if (earlier != null && !earlier.transaction().equals(held.transaction())) {
+        throw lock.innermost().endedEarly();
+      }
+      state = state.locked(held);
     } catch (SQLException | IncumbentException e) {
       Exception reason = refuse(e);
       if (adopts && isRowBehindOnlyInSnapshot(e, reason, worker.combined())) {
         reason = FenceRefusals.snapshotBeforeClaim(worker.innermost()).toException();
-        refusal = reason;
+        state = state.explained(reason);
       }
       throw checked(reason);
     }
   }
 
+  private boolean isOneStatement() {
+    return session.demarcation() == Demarcation.ONE_STATEMENT;
+  }
+
+  /** Whether the transaction has run anything, as far as the proxies have seen. */
+  boolean hasWork() {
+    return writer() != null || state.hasUnfencedWork();
+  }
+
   /** Driver objects, such as a {@code Blob}, can start a transaction without any statement. */
   private void findUnseenWork(@Nullable NestedWriters worker) throws SQLException {
-    if (worker != null && writer == null && !hasUnfencedWork) {
-      hasUnfencedWork = session.hasOpenTransaction();
+    if (worker != null && !hasWork() && session.hasOpenTransaction()) {
+      state = state.workedUnfenced();
     }
   }
 
@@ -322,35 +284,37 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
         && writer.remaining().get().toMillis() > 0;
   }
 
+  void noteSavepoint(Object savepoint) {
+    state.noteSavepoint(savepoint);
+    report.noteSavepoint(savepoint);
+  }
+
   /** Records a successful release of the savepoint, or a successful rollback to it. */
   void noteSavepointEnd(Object savepoint, boolean isReleased) {
     report.noteSavepointEnd(savepoint, isReleased);
-    // An unknown Savepoint shows that the transaction was started without this proxy.
-    boolean mayBeOlder = hasUnfencedWork || savepoint instanceof Savepoint;
-    hasUnfencedWork |= lock.noteSavepointEnd(savepoint, isReleased, mayBeOlder);
+    state = state.savepointEnded(savepoint, isReleased);
   }
 
   /** Records the result of a statement, which is committed already in autocommit mode. */
   void noteResult(List<String> commands, Statement statement, @Nullable Object result)
       throws SQLException {
-    boolean isFenced = writer != null || !tasks.isEmpty() || !tasks.managed.isEmpty();
-    if (isFenced && report.isNewChange(commands, statement, result)) {
-      report.noteChange(isInAutocommit(), !isAlone);
+    if ((writer() != null || tasks.hasAny()) && report.isNewChange(commands, statement, result)) {
+      report.noteChange(session.isInAutocommit(), !session.demarcation().isOfFence());
     }
   }
 
   private List<Leadership> checkedLeaderships() {
+    NestedWriters writer = writer();
     return Stream.concat(
-            tasks.lineage.with(tasks.managed).leaderships().stream(),
-            writer == null ? Stream.empty() : writer.leaderships())
+            tasks.leaderships(), writer == null ? Stream.empty() : writer.leaderships())
         .toList();
   }
 
   /** Records a fenced statement that has succeeded. */
   void noteExecuted(String sql) {
-    audit.add(sql, lock.isHeld());
-    if (hasUnfencedWork) {
-      SqlCommands.findSavepointSet(sql).ifPresent(lock::noteSavepoint);
+    audit.add(sql, isHeld());
+    if (state.hasUnfencedWork()) {
+      SqlCommands.findSavepointSet(sql).ifPresent(state::noteSavepoint);
       SqlCommands.findSavepointReleased(sql).ifPresent(name -> noteSavepointEnd(name, true));
       SqlCommands.findSavepointRolledBackTo(sql).ifPresent(name -> noteSavepointEnd(name, false));
     }
@@ -359,26 +323,26 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
 
   /** On some databases this change commits, which must not release the lock or skip the check. */
   void beforeIsolationChange(@Nullable NestedWriters worker) throws SQLException {
-    if (refusal == null
+    if (!isRefused()
         && !Lineage.ofWrite().isEmpty()
-        && rows.dialect(target).commitsAtIsolationChange()) {
-      noteCommittingTask();
+        && session.has(Trait.ISOLATION_CHANGE_COMMITS)) {
+      tasks.noteCommitter();
     }
-    if (worker == null && isBegunByCommand()) {
-      tasks.mayHaveEndedUnseen = true;
-      if (!tasks.isEmpty() && rows.dialect(target).commitsAtIsolationChange()) {
+    if (worker == null && session.isBegunByCommand()) {
+      session.notePossibleEnd();
+      if (!tasks.isEmpty() && session.has(Trait.ISOLATION_CHANGE_COMMITS)) {
         tasks.checkNow();
       }
       return;
     }
     boolean mayBeOpen =
-        session.mayBeExposed() || (refusal == null && (lock.isHeld() || hasUnfencedWork));
+        session.mayBeExposed() || (!isRefused() && (isHeld() || state.hasUnfencedWork()));
     if ((worker == null && tasks.isEmpty())
         || !mayBeOpen
-        || !rows.dialect(target).commitsAtIsolationChange()) {
+        || !session.has(Trait.ISOLATION_CHANGE_COMMITS)) {
       return;
     }
-    if (lock.isHeld()) {
+    if (isHeld()) {
       throw FenceRefusals.isolationChange().toException();
     }
     beforeImplicitCommit(worker);
@@ -387,12 +351,11 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
   /** Commits with a check what the driver is about to commit without one. */
   private void beforeImplicitCommit(@Nullable NestedWriters committer) throws SQLException {
     findUnseenWork(committer);
-    boolean hasWork =
-        refusal == null ? writer != null || hasUnfencedWork : session.rollBackUnseenWork();
-    if (refusal == null) {
-      noteCommittingTask();
+    boolean hasWork = isRefused() ? session.rollBackUnseenWork() : hasWork();
+    if (!isRefused()) {
+      tasks.noteCommitter();
     }
-    boolean hasTask = refusal == null && !tasks.isEmpty();
+    boolean hasTask = !isRefused() && !tasks.isEmpty();
     if (hasTask && committer == null && tasks.mayCommitUnseen()) {
       tasks.checkNow();
     } else if (hasTask || (committer != null && hasWork)) {
@@ -418,7 +381,7 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
       return error;
     }
     fence.noteFailedStatement();
-    if (lock.survives(error)) {
+    if (survives(error)) {
       return error;
     }
     if (isConflict) {
@@ -430,14 +393,25 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
     return error;
   }
 
+  /** Whether the transaction is still open. If that is unknown, the commit checks the marker. */
+  private boolean survives(SQLException error) {
+    try {
+      LockedFence held = state.held();
+      return held == null || rows.dialect(target).survives(target, held, error);
+    } catch (SQLException e) {
+      error.addSuppressed(e);
+      return true;
+    }
+  }
+
   /**
    * Whether a query in autocommit mode may be a {@link StreamedQuery}. Under SERIALIZABLE its reads
    * would take locks that no claim could end. After the lease, {@link #executeAlone} finds the
    * cause.
    */
   boolean mayStream(NestedWriters worker) throws SQLException {
-    return !isBegunByCommand()
-        && !lock.mayBeSerializable
+    return !session.isBegunByCommand()
+        && !lock.mayBeSerializable()
         && worker.combined().remaining().get().toMillis() > 0
         && target.getTransactionIsolation() != Connection.TRANSACTION_SERIALIZABLE;
   }
@@ -455,7 +429,7 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
       boolean isDataStatement,
       DriverCall call)
       throws Throwable {
-    if (writer != null && isBegunByCommand()) {
+    if (writer != null && session.isBegunByCommand()) {
       throw FenceRefusals.begunByCommand(writer.innermost()).toException();
     }
     int fetchSize =
@@ -467,8 +441,7 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
     }
     target.setAutoCommit(false);
     try {
-      isAlone = true;
-      demarcation = isDataStatement ? Demarcation.ONE_STATEMENT : Demarcation.JDBC;
+      session.demarcate(isDataStatement ? Demarcation.ONE_STATEMENT : Demarcation.ONE_CALL);
       if (writer == null) {
         return tasks.executeAndCommit(commands, statement, call);
       }
@@ -479,48 +452,19 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
       commitFenced(writer, statement);
       return result;
     } catch (SQLException e) {
-      if (refusal != null) {
+      if (isRefused()) {
         throw e;
       }
       // On SQLite, survives() also repairs the driver's state, so that the rollback works.
-      var _ = SqlStates.isConnectionLost(e) || lock.survives(e);
+      var _ = SqlStates.isConnectionLost(e) || survives(e);
       throw checked(refuse(e));
     } finally {
       // Returning to autocommit mode commits whatever is open.
-      if (lock.hasRows() || (refusal == null && !tasks.isEmpty())) {
+      if (lock.hasRows() || (!isRefused() && !tasks.isEmpty())) {
         session.rollBack();
       }
-      audit.rolledBack();
-      reset();
-      isAlone = false;
+      rolledBack();
       session.restore(statement, fetchSize);
-    }
-  }
-
-  /** Whether a lost task's query would have a transaction without the work of anyone else. */
-  boolean mayBecomeReadOnly() throws SQLException {
-    return refusal == null
-        && !isBegunByCommand()
-        && !tasks.isAutocommitByCommand
-        && (target.getAutoCommit() || (tasks.isEmpty() && (isReadOnly || !hasUnfencedWork)));
-  }
-
-  /** See {@link FenceDialect#tryMakeReadOnly}. A JTA transaction may have ended unseen. */
-  boolean tryMakeReadOnly() throws SQLException {
-    if (!isReadOnly || enlistment.isActive()) {
-      isReadOnly = rows.dialect(target).tryMakeReadOnly(target);
-    }
-    return isReadOnly;
-  }
-
-  /** A task that commits the work of others is checked too, as a leader would be. */
-  private void noteCommittingTask() throws SQLException {
-    Lineage own = Lineage.ofWrite();
-    if (own.isEmpty() || (isReadOnly && !session.hasUnseenWrites())) {
-      return;
-    }
-    if (writer != null || hasUnfencedWork || session.hasOpenTransaction()) {
-      tasks.lineage = tasks.lineage.with(own);
     }
   }
 
@@ -531,47 +475,54 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
     try {
       requireNotRefused();
       findUnseenWork(committer);
-      noteCommittingTask();
-      NestedWriters worker = writer == null && hasUnfencedWork ? committer : writer;
+      tasks.noteCommitter();
+      NestedWriters worker = writer() == null && hasWork() ? committer : writer();
       if (worker == null) {
         tasks.commitUnlocked(target);
       } else {
         commitFenced(worker, target);
       }
     } finally {
-      hasUnreportedLoss = false;
+      state = state.lossReported();
     }
   }
 
   private void commitFenced(NestedWriters worker, Wrapper caller) throws SQLException {
-    if (hasUnfencedWork && lock.isCertain()) {
-      try {
-        // A script may have ended an older savepoint, which the transaction id does not reveal.
-        lock.prepareRecheck();
-      } catch (SQLException | IncumbentException e) {
-        throw checked(refuse(e));
-      }
+    if (state instanceof Locked it && it.hasUnfencedWork()) {
+      // A script may have ended an older savepoint, which the transaction id does not reveal.
+      orRefuse(() -> lock.innermost().requireStillHeld(target, it.held()));
+      state = state.doubted();
     }
     ensureLocked(worker);
     TaskCheck check = tasks.isEmpty() ? null : tasks.check(false);
-    Runnable committed = report.prepare();
-    try (check) {
-      lock.commit(caller);
-      audit.committed(true);
-      committed.run();
+    Runnable committed = prepareCommit();
+    orRefuse(() -> {
+      try (check) {
+        lock.commit(Objects.requireNonNull(state.held()), caller);
+        committed.run();
+      }
+    });
+  }
+
+  /**
+   * Returns the transition in which a leader's or a task's commit ends once it has succeeded. Call
+   * this before the commit, because a task's work can end during it.
+   */
+  Runnable prepareCommit() {
+    Runnable reported = report.prepare();
+    return () -> {
+      audit.committed(isHeld());
+      reported.run();
       reset();
-    } catch (SQLException | IncumbentException e) {
-      throw checked(refuse(e));
-    }
+    };
   }
 
   /**
    * @param isFenced whether the rollback belongs to a leadership; other callers see every error
    */
   void rollback(boolean isFenced) throws SQLException {
-    boolean isRolledBack = refusal != null;
-    audit.rolledBack();
-    reset();
+    boolean isRolledBack = isRefused();
+    rolledBack();
     if (isRolledBack) {
       var _ = session.rollBackUnseenWork();
       return;
@@ -589,16 +540,14 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
 
   /** Enabling autocommit commits (JDBC). It also ends a refusal, unless that would hide a loss. */
   void setAutoCommit(boolean wanted, @Nullable NestedWriters committer) throws SQLException {
-    if (wanted && hasUnreportedLoss) {
+    if (wanted && state instanceof Refused it && it.hasUnreportedLoss()) {
       commit(committer);
     }
     if (session.isGone()) {
       return;
     }
-    if (isManualByCommand) {
-      target.setAutoCommit(false);
-      isManualByCommand = false;
-      hasUnfencedWork = true;
+    if (session.revealManualMode()) {
+      state = state.workedUnfenced();
     }
     if (wanted == target.getAutoCommit()) {
       // The server's mode can differ from the driver's. A JTA pool would reject the call.
@@ -613,18 +562,16 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
       // The first detection is a query, which must not precede the transaction's prelude.
       var _ = rows.dialect(target);
     }
-    boolean staysOpen = isBegunByCommand();
-    Lineage staying = staysOpen ? tasks.lineage : Lineage.NONE;
+    boolean staysOpen = session.isBegunByCommand();
+    Lineage staying = staysOpen ? tasks.lineage() : Lineage.NONE;
     if (staysOpen && !wanted) {
       // SQLite rejects it, and the transaction then remains what it was.
       target.setAutoCommit(false);
     }
     reset();
-    hasUnfencedWork = staysOpen;
-    tasks.lineage = staying;
-    target.setAutoCommit(wanted);
-    tasks.isAutocommitByCommand = false;
-    tasks.mayHaveEndedUnseen = false;
+    state = staysOpen ? state.workedUnfenced() : state;
+    tasks.restore(staying);
+    session.changeAutocommit(wanted);
     if (wanted) {
       audit.committed(false);
     }
@@ -632,11 +579,11 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
 
   /** A pool or a transaction manager can commit what driver objects have left open. */
   void beforeClose(@Nullable NestedWriters closer) throws SQLException {
-    if (refusal != null) {
+    if (isRefused()) {
       var _ = session.rollBackUnseenWork();
-    } else if (closer != null && !lock.isHeld() && session.hasOpenTransaction()) {
-      hasUnfencedWork = true;
-      ensureLocked(writer == null ? closer : writer);
+    } else if (closer != null && !isHeld() && session.hasOpenTransaction()) {
+      state = state.workedUnfenced();
+      ensureLocked(Objects.requireNonNullElse(writer(), closer));
     }
   }
 
@@ -644,8 +591,9 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
   boolean close() {
     closed = true;
     // A transaction manager can still commit what is open.
-    audit.committed(lock.isHeld());
+    audit.committed(isHeld());
     lock.clear();
+    state = state.closed();
     return !session.isGone();
   }
 
@@ -663,7 +611,7 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
   @Override
   public boolean isOpen() {
     try {
-      return !closed && (isBegunByCommand() || !target.getAutoCommit());
+      return !closed && (session.isBegunByCommand() || !target.getAutoCommit());
     } catch (SQLException _) {
       // The connection is lost, and so is its transaction.
       return false;
@@ -672,35 +620,39 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
 
   /** Repeats the refusal of a transaction that the caller has not rolled back yet. */
   void requireNotRefused() throws SQLException {
-    if (refusal != null) {
-      throw checked(FenceRefusals.repeat(refusal));
+    if (state instanceof Refused it) {
+      throw checked(FenceRefusals.repeat(it.reason()));
     }
   }
 
   boolean isRefused() {
-    return refusal != null;
+    return state instanceof Refused;
   }
 
-  Demarcation demarcation() {
-    return demarcation;
+  /** Forgets the transaction and its statements. Does not tell the database. */
+  void rolledBack() {
+    audit.rolledBack();
+    reset();
   }
 
-  boolean isBegunByCommand() {
-    return demarcation == Demarcation.BEGIN_COMMAND || isManualByCommand;
-  }
-
-  /** Returns to the unlocked state. Tells neither the database nor the audit. */
-  void reset() {
+  private void reset() {
+    state = new Unfenced(false);
     lock.clear();
-    writer = null;
-    tasks.lineage = Lineage.NONE;
-    audit.isTaskChecked = false;
-    refusal = null;
-    hasUnreportedLoss = false;
+    tasks.reset();
     report.rolledBack();
-    isReadOnly = false;
-    demarcation = Demarcation.JDBC;
-    hasUnfencedWork = false;
+    session.demarcate(Demarcation.JDBC);
+  }
+
+  private void orRefuse(Step step) throws SQLException {
+    try {
+      step.run();
+    } catch (SQLException | IncumbentException e) {
+      throw checked(refuse(e));
+    }
+  }
+
+  private interface Step {
+    void run() throws SQLException;
   }
 
   /** Rolls back, records the refusal, and returns the exception to throw. */
@@ -708,9 +660,8 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
     ParallelStreams.noteRejection();
     List<ElectionRow> taken = lock.rows();
     audit.rolledBack();
-    hasUnreportedLoss = lock.isHeld() || hasUnfencedWork;
+    state = state.refused(reason);
     lock.clear();
-    refusal = reason;
     enlistment.forbidCommit(reason);
     if (reason instanceof SQLException e && SqlStates.isConnectionLost(e)) {
       session.discard();
@@ -721,7 +672,7 @@ final class ConnectionTransaction implements ThreadTransactions.Tracked {
     for (ElectionRow row : taken) {
       told = session.explained(row.fence(), told);
     }
-    refusal = told;
+    state = state.explained(told);
     return told;
   }
 

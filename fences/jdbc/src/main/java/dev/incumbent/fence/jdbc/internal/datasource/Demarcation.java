@@ -6,6 +6,12 @@ enum Demarcation {
   JDBC,
   /** A {@code BEGIN} statement in autocommit mode, which the driver does not know about. */
   BEGIN_COMMAND,
-  /** The fence itself, around a single data statement in autocommit mode. */
-  ONE_STATEMENT
+  /** The fence itself, around a batch, a script or another call in autocommit mode. */
+  ONE_CALL,
+  /** The same, around a single data statement. */
+  ONE_STATEMENT;
+
+  boolean isOfFence() {
+    return this == ONE_CALL || this == ONE_STATEMENT;
+  }
 }

@@ -7,8 +7,8 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.internal.LoggerNames;
 import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
-import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.Trait;
+import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
@@ -22,8 +22,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session below a {@link ConnectionTransaction}: finds work that has bypassed the proxies, and
- * cleans up after a failure without replacing it.
+ * The session below a {@link ConnectionTransaction}: follows what SQL text and errors do unknown to
+ * the driver, finds work that has bypassed the proxies, and cleans up after a failure without
+ * replacing it.
  *
  * <p>Threads: not thread-safe.
  */
@@ -35,6 +36,15 @@ final class DriverSession {
   private boolean gone;
   private boolean isExposed;
   private boolean hasLargeObject;
+  private Demarcation demarcation = Demarcation.JDBC;
+
+  /** The autocommit mode that SQL text has set, while it differs from the driver's. */
+  private Optional<Boolean> autocommitByCommand = Optional.empty();
+
+  /**
+   * The driver may have missed a transaction's end, and started no other. Until its mode changes.
+   */
+  private boolean mayHaveEndedUnseen;
 
   DriverSession(Connection target, ElectionRows rows) {
     this.target = target;
@@ -44,6 +54,85 @@ final class DriverSession {
   /** Whether the session has ended, and the connection was closed. */
   boolean isGone() {
     return gone;
+  }
+
+  Demarcation demarcation() {
+    return demarcation;
+  }
+
+  void demarcate(Demarcation next) {
+    demarcation = next;
+    mayHaveEndedUnseen &= next != Demarcation.BEGIN_COMMAND;
+  }
+
+  /** Whether SQL text has started a transaction, although the driver is in autocommit mode. */
+  boolean isBegunByCommand() {
+    return demarcation == Demarcation.BEGIN_COMMAND || !autocommitByCommand.orElse(true);
+  }
+
+  boolean isAutocommitByCommand() {
+    return autocommitByCommand.orElse(false);
+  }
+
+  /** Whether each statement commits by itself. */
+  boolean isInAutocommit() throws SQLException {
+    return target.getAutoCommit() && !isBegunByCommand();
+  }
+
+  /** Whether each statement may commit by itself, although the driver's autocommit is off. */
+  boolean mayCommitUnseen() throws SQLException {
+    return isAutocommitByCommand()
+        || (mayHaveEndedUnseen
+            && (has(Trait.DRIVER_MISSES_ENDS)
+                || (demarcation == Demarcation.BEGIN_COMMAND && !has(Trait.DRIVER_SEES_BEGIN))));
+  }
+
+  void notePossibleEnd() {
+    mayHaveEndedUnseen = true;
+  }
+
+  /**
+   * An error can end a task's transaction, unknown to SQLite's driver, and to any after a BEGIN.
+   */
+  void noteFailure(SQLException error) {
+    try {
+      boolean hasEnded = rows.dialect(target).restartIfEnded(target);
+      mayHaveEndedUnseen |= hasEnded || !has(Trait.DRIVER_MISSES_ENDS);
+      if (hasEnded) {
+        UnnamedStatements.execute(target, "ROLLBACK");
+      }
+    } catch (SQLException e) {
+      error.addSuppressed(e);
+    }
+  }
+
+  /** Records a statement that has succeeded without the fence. */
+  void noteExecuted(String sql) throws SQLException {
+    if (SqlCommands.setsAutocommit(sql)) {
+      boolean isOn = SqlCommands.enablesAutocommit(sql);
+      autocommitByCommand = isOn == target.getAutoCommit() ? Optional.empty() : Optional.of(isOn);
+    }
+  }
+
+  /** Tells the driver if SQL text has turned autocommit off, and returns whether it had. */
+  boolean revealManualMode() throws SQLException {
+    boolean isManual = !autocommitByCommand.orElse(true);
+    if (isManual) {
+      target.setAutoCommit(false);
+      autocommitByCommand = Optional.empty();
+    }
+    return isManual;
+  }
+
+  /** After a change of its mode, the driver knows the session's state again. */
+  void changeAutocommit(boolean wanted) throws SQLException {
+    target.setAutoCommit(wanted);
+    autocommitByCommand = Optional.empty();
+    mayHaveEndedUnseen = false;
+  }
+
+  boolean has(Trait trait) throws SQLException {
+    return rows.dialect(target).has(trait);
   }
 
   /** Records that the caller has an object of the driver, through which it can write unseen. */
@@ -71,17 +160,14 @@ final class DriverSession {
 
   /** Whether a driver's object may have written in the open transaction. */
   boolean hasUnseenWrites() throws SQLException {
-    if (!mayBeExposed()) {
-      return false;
-    }
-    FenceDialect dialect = rows.dialect(target);
-    return (isExposed || dialect instanceof PostgresFenceDialect) && dialect.hasWritten(target);
+    return (isExposed || (hasLargeObject && has(Trait.LARGE_OBJECTS_WRITE)))
+        && rows.dialect(target).hasWritten(target);
   }
 
   /** Whether statements that have just run without the fence are committed already. */
-  boolean hasCommitted(List<String> commands, boolean isBegunByCommand) {
+  boolean hasCommitted(List<String> commands) {
     try {
-      return (target.getAutoCommit() && !isBegunByCommand)
+      return isInAutocommit()
           || commands.stream().anyMatch(rows.dialect(target)::commitsImplicitly);
     } catch (SQLException e) {
       LOG.log(Level.DEBUG, "The audit judges these statements when their connection closes", e);

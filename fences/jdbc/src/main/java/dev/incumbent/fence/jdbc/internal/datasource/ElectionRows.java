@@ -11,6 +11,7 @@ import dev.incumbent.fence.jdbc.internal.check.FenceRowCheck;
 import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;
 import dev.incumbent.fence.jdbc.internal.claims.FenceDatabase;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.Trait;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.TokenSpace;
 import java.nio.charset.StandardCharsets;
@@ -58,9 +59,7 @@ public final class ElectionRows {
 
   /** The rows that a claim raises after the election's first, which has detected the dialect. */
   public List<String> furtherScopes(String election) {
-    return database.dialects().known().filter(FenceDialect::locksExclude).isPresent()
-        ? further(election).toList()
-        : List.of();
+    return database.dialects().has(Trait.LOCKS_EXCLUDE) ? further(election).toList() : List.of();
   }
 
   /** Records a claim that has raised all rows of its election. */
@@ -79,7 +78,7 @@ public final class ElectionRows {
    */
   ElectionRow take(Connection connection, FencedWriter writer) throws SQLException {
     String election = writer.space().election().value();
-    if (!dialect(connection).locksExclude()) {
+    if (!dialect(connection).has(Trait.LOCKS_EXCLUDE)) {
       return new ElectionRow(transactions(election, writer), "");
     }
     List<String> scopes = Stream.concat(Stream.of(election), further(election)).toList();
@@ -109,7 +108,8 @@ public final class ElectionRows {
   /** Tasks lock a row only while they commit, so on H2 they share the last one that is free. */
   FencedTransaction forTask(Connection connection, Leadership leadership) throws SQLException {
     String election = leadership.space().election().value();
-    Stream<String> scopes = dialect(connection).locksExclude() ? further(election) : Stream.empty();
+    Stream<String> scopes =
+        dialect(connection).has(Trait.LOCKS_EXCLUDE) ? further(election) : Stream.empty();
     String scope = scopes.filter(it -> !locked.contains(it)).reduce(election, (_, next) -> next);
     return transactions(scope, FencedWriter.of(leadership));
   }

@@ -259,8 +259,7 @@ public final class FencedConnection {
     // A rollback to a savepoint that is older than the lock would release the lock.
     transaction.enter(writer);
     Object savepoint = Objects.requireNonNull(pass(target, method, args));
-    transaction.lock.noteSavepoint(savepoint);
-    transaction.report.noteSavepoint(savepoint);
+    transaction.noteSavepoint(savepoint);
     transaction.tasks.afterSavepoint(isAutocommit);
     return savepoint;
   }
@@ -382,7 +381,7 @@ public final class FencedConnection {
         throw updatableInAutocommit();
       }
       if (transaction.tasks.note("")
-          && transaction.isInAutocommit()
+          && transaction.session().isInAutocommit()
           && transaction.tasks.canCheck()) {
         return transaction.executeAlone(
             null,

@@ -4,7 +4,7 @@ import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fence.jdbc.internal.connections.ConnectionLoan;
 import dev.incumbent.fence.jdbc.internal.connections.JtaSuspension;
 import dev.incumbent.fence.jdbc.internal.connections.JtaSynchronization;
-import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.Trait;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -56,7 +56,7 @@ public final class JtaTaskChecks {
     Completion completion = transaction == null ? null : open.get(transaction);
     if (completion != null
         && connection == completion.latest
-        && rows.dialect(connection) instanceof MysqlFenceDialect) {
+        && rows.dialect(connection).has(Trait.XA_CANNOT_RESUME)) {
       completion.check.check(connection, completion.tasks.leaderships(), true);
     }
   }

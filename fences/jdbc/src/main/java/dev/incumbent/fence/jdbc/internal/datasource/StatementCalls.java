@@ -3,7 +3,7 @@ package dev.incumbent.fence.jdbc.internal.datasource;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.internal.connections.WatchedConnection;
-import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.Trait;
 import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
@@ -15,7 +15,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,8 +180,7 @@ final class StatementCalls implements InvocationHandler {
     for (String sql : commands) {
       if (SqlCommands.isTransactionSetting(sql)) {
         transaction.beforeIsolationChange(writer);
-        transaction.lock.mayBeReadOnly = true;
-        transaction.lock.mayBeSerializable |= sql.toUpperCase(Locale.ROOT).contains("SERIALIZABLE");
+        transaction.lock.noteSetting(sql);
         settings++;
       } else if (writer == null) {
         transaction.noteUnfenced(sql);
@@ -201,7 +199,7 @@ final class StatementCalls implements InvocationHandler {
     try {
       Object result = DriverProxy.passOrAbort(target, statement, method, args);
       for (String sql : commands) {
-        transaction.noteExecutedUnfenced(sql);
+        transaction.session().noteExecuted(sql);
       }
       transaction.noteResult(commands, statement, result);
       return result;
@@ -227,19 +225,23 @@ final class StatementCalls implements InvocationHandler {
     if (statement.getResultSetConcurrency() == ResultSet.CONCUR_UPDATABLE) {
       throw FencedConnection.updatableInAutocommit();
     }
-    KeptWarnings kept = rows.dialect(target) instanceof MysqlFenceDialect ? warnings : null;
-    Object streamed = kept == null ? null : tryStream(writer, commands.getFirst(), method, args);
+    Object streamed = tryStream(writer, commands.getFirst(), method, args);
     return streamed != null
         ? streamed
-        : new AutocommitCall(target, statement, method, args, kept)
-            .execute(transaction, writer, commands, batch.hasStream);
+        : alone(method, args).execute(transaction, writer, commands, batch.hasStream);
+  }
+
+  AutocommitCall alone(Method method, @Nullable Object @Nullable [] args) throws SQLException {
+    KeptWarnings kept = transaction.session().has(Trait.FETCHES_LAZILY) ? warnings : null;
+    return new AutocommitCall(target, statement, method, args, kept);
   }
 
   /** Returns null if the statement has to run in an ordinary fenced transaction. */
   @Nullable Object tryStream(
       @Nullable NestedWriters writer, String sql, Method method, @Nullable Object @Nullable [] args)
       throws Throwable {
-    if (!(method.getName().equals("execute") || method.getName().equals("executeQuery"))
+    if (!transaction.session().has(Trait.FETCHES_LAZILY)
+        || !(method.getName().equals("execute") || method.getName().equals("executeQuery"))
         || batch.hasStream
         || !stream.wouldStream(statement)
         || !SqlCommands.isSingleSelect(sql)

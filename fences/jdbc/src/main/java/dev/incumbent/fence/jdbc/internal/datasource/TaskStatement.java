@@ -4,14 +4,12 @@ import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fence.jdbc.internal.datasource.TransactionTasks.PartialFailure;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
-import dev.incumbent.fence.jdbc.internal.dialects.MysqlFenceDialect;
-import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.Trait;
 import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
 import java.lang.reflect.Method;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +55,7 @@ final class TaskStatement {
     String sql = String.join(";\n", commands);
     boolean isDefinition = commands.stream().anyMatch(dialect::commitsImplicitly);
     boolean isControl = SqlCommands.controlsTransaction(sql);
-    if (!transaction.isInAutocommit()) {
+    if (!transaction.session().isInAutocommit()) {
       return executeInTransaction(isDefinition || isControl);
     }
     boolean isOne = !SqlCommands.mayBeScript(sql);
@@ -66,34 +64,26 @@ final class TaskStatement {
       // It writes nothing, and would act differently in a transaction.
       return runUnchecked();
     }
-    boolean isPostgres = dialect instanceof PostgresFenceDialect;
-    boolean isMysql = dialect instanceof MysqlFenceDialect;
     boolean canRepeat =
-        !isMysql && !calls.batch.hasStream && (!isBatch() || calls.prepared.isEmpty());
+        !dialect.has(Trait.FAILS_AFTER_COMMITS)
+            && !calls.batch.hasStream
+            && (!isBatch() || calls.prepared.isEmpty());
     boolean staysOpen = isControl && SqlCommands.leavesTransactionOpen(sql);
-    if (isDefinition
-        || staysOpen
-        || (isPostgres ? !canRepeat && SqlCommands.isCall(sql) : isControl)
-        // A check after it would replace the result of FOUND_ROWS().
-        || (isMysql && sql.toUpperCase(Locale.ROOT).contains("SQL_CALC_FOUND_ROWS"))) {
+    if (isDefinition || staysOpen || dialect.needsCheckFirst(sql, canRepeat)) {
       tasks.checkNow();
       Object result = runUnchecked();
       if (staysOpen) {
-        transaction.noteBegunByCommand();
+        transaction.session().demarcate(Demarcation.BEGIN_COMMAND);
       }
       return result;
     }
-    if (!isPostgres && SqlCommands.isCall(sql)) {
+    if (!dialect.has(Trait.ATOMIC_CALLS) && SqlCommands.isCall(sql)) {
       // The procedure may commit by itself, before the check that follows it.
       tasks.checkNow();
     }
     connection.warnings.clear();
-    KeptWarnings kept = isMysql ? connection.warnings : null;
-    Object streamed = kept == null ? null : calls.tryStream(null, sql, method, args);
-    if (streamed != null) {
-      return streamed;
-    }
-    return executeAlone(sql, kept, canRepeat, batchSize);
+    Object streamed = calls.tryStream(null, sql, method, args);
+    return streamed != null ? streamed : executeAlone(sql, canRepeat, batchSize);
   }
 
   /**
@@ -102,22 +92,21 @@ final class TaskStatement {
    * it.
    */
   @Nullable Object tryQuery(Lineage lost) throws Throwable {
-    if (!transaction.mayBecomeReadOnly()
+    if (!tasks.mayBecomeReadOnly()
         || !connection.rows.isKnownProduct(connection.target)
         || calls.statement.getResultSetConcurrency() == ResultSet.CONCUR_UPDATABLE) {
       return null;
     }
-    tasks.lineage = Lineage.NONE;
-    tasks.managed = Lineage.NONE;
+    tasks.forget();
     try {
-      if (transaction.isInAutocommit()) {
+      if (transaction.session().isInAutocommit()) {
         return queryAlone();
       }
-      return transaction.tryMakeReadOnly() ? runUnchecked() : null;
+      return tasks.tryMakeReadOnly() ? runUnchecked() : null;
     } catch (NotReadOnly _) {
       return null;
     } catch (SQLException e) {
-      transaction.isReadOnly = false;
+      tasks.noteFailedQuery();
       if (SqlStates.isReadOnly(e)) {
         // It calls a function that writes.
         var _ = tasks.note(lost, "");
@@ -128,16 +117,15 @@ final class TaskStatement {
 
   private @Nullable Object queryAlone() throws Throwable {
     connection.warnings.clear();
-    boolean isMysql = connection.rows.dialect(connection.target) instanceof MysqlFenceDialect;
-    Object streamed = isMysql ? calls.tryStream(null, commands.getFirst(), method, args) : null;
+    Object streamed = calls.tryStream(null, commands.getFirst(), method, args);
     if (streamed != null) {
       return streamed;
     }
-    KeptWarnings kept = isMysql ? connection.warnings : null;
     try {
-      return new AutocommitCall(connection.target, calls.statement, method, args, kept)
+      return calls
+          .alone(method, args)
           .after(() -> {
-            if (!transaction.tryMakeReadOnly()) {
+            if (!tasks.tryMakeReadOnly()) {
               throw new NotReadOnly();
             }
             return null;
@@ -157,16 +145,15 @@ final class TaskStatement {
       }
       return runUnchecked();
     } catch (SQLException e) {
-      tasks.noteFailure(e);
+      transaction.session().noteFailure(e);
       throw e;
     }
   }
 
-  private @Nullable Object executeAlone(
-      String sql, @Nullable KeptWarnings kept, boolean canRepeat, int batchSize) throws Throwable {
+  private @Nullable Object executeAlone(String sql, boolean canRepeat, int batchSize)
+      throws Throwable {
     try {
-      return new AutocommitCall(connection.target, calls.statement, method, args, kept)
-          .execute(transaction, null, commands, calls.batch.hasStream);
+      return calls.alone(method, args).execute(transaction, null, commands, calls.batch.hasStream);
     } catch (PartialFailure e) {
       throw Objects.requireNonNull(e.getCause());
     } catch (SQLException e) {

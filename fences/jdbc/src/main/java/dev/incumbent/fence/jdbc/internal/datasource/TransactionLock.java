@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction's lock on its fence rows. Locking a row checks its token and the lease. A read-only
@@ -43,20 +42,11 @@ final class TransactionLock {
   /** The leaderships whose rows {@link #extend} has put in front. */
   private final Set<FencedWriter> added = new HashSet<>();
 
-  /** The innermost row's lock; present once all rows have passed the check. */
-  private @Nullable LockedFence held;
-
-  /** Only while held: the end of an older savepoint may have removed the lock or its marker. */
-  private boolean isDoubtful;
-
-  /** The savepoints set since {@link #held}: JDBC objects, and names from SQL text. */
-  private final Set<Object> newerSavepoints = new HashSet<>();
-
   /** SQL text may have made a transaction read-only, unknown to the driver. Never cleared. */
-  boolean mayBeReadOnly;
+  private boolean mayBeReadOnly;
 
   /** The same for SERIALIZABLE. */
-  boolean mayBeSerializable;
+  private boolean mayBeSerializable;
 
   TransactionLock(WatchedConnection watched, ElectionRows rows, AuditedStatements audit) {
     this.watched = watched;
@@ -66,12 +56,13 @@ final class TransactionLock {
     this.prelude = new TransactionPrelude(target);
   }
 
-  boolean isHeld() {
-    return held != null;
+  void noteSetting(String sql) {
+    mayBeReadOnly = true;
+    mayBeSerializable |= sql.toUpperCase(Locale.ROOT).contains("SERIALIZABLE");
   }
 
-  boolean isCertain() {
-    return held != null && !isDoubtful;
+  boolean mayBeSerializable() {
+    return mayBeSerializable;
   }
 
   boolean hasRows() {
@@ -107,18 +98,7 @@ final class TransactionLock {
     return true;
   }
 
-  /** Makes the lock certain. Fails if the transaction that first took it has ended unseen. */
-  void acquire(boolean adopts, boolean isOneStatement) throws SQLException {
-    LockedFence lock = checkRows(adopts, isOneStatement);
-    if (held != null && !held.transaction().equals(lock.transaction())) {
-      throw innermost().endedEarly();
-    }
-    held = lock;
-    isDoubtful = false;
-    newerSavepoints.clear();
-  }
-
-  /** Locks the rows in whichever transaction is open, without replacing {@link #held}. */
+  /** Locks the rows in whichever transaction is open. Returns the innermost row's lock. */
   LockedFence checkRows(boolean adopts, boolean isOneStatement) throws SQLException {
     LockedFence last = null;
     for (ElectionRow row : taken) {
@@ -149,44 +129,12 @@ final class TransactionLock {
     }
   }
 
-  void noteSavepoint(Object savepoint) {
-    if (held != null) {
-      newerSavepoints.add(savepoint);
-    }
-  }
-
-  /** Returns whether the savepoint counts as older than the lock, which is then doubtful. */
-  boolean noteSavepointEnd(Object savepoint, boolean isReleased, boolean mayBeOlder) {
-    boolean isNewer =
-        isReleased ? newerSavepoints.remove(savepoint) : newerSavepoints.contains(savepoint);
-    boolean isOlder = held != null && !isNewer && mayBeOlder;
-    isDoubtful |= isOlder;
-    return isOlder;
-  }
-
-  /** Whether the transaction is still open. If that is unknown, the commit checks the marker. */
-  boolean survives(SQLException error) {
-    try {
-      return held == null || rows.dialect(target).survives(target, held, error);
-    } catch (SQLException e) {
-      error.addSuppressed(e);
-      return true;
-    }
-  }
-
-  /** Verifies and consumes the lock's marker, which leaves the lock doubtful. */
-  void prepareRecheck() throws SQLException {
-    innermost().requireStillHeld(target, Objects.requireNonNull(held));
-    isDoubtful = true;
-  }
-
   /** Commits if every lease has time left, and the transaction that took the lock is still open. */
-  void commit(Wrapper caller) throws SQLException {
-    LockedFence lock = Objects.requireNonNull(held);
+  void commit(LockedFence held, Wrapper caller) throws SQLException {
     for (ElectionRow outer : taken.subList(0, taken.size() - 1)) {
       outer.fence().requireTimeLeft("the transaction was rolled back");
     }
-    innermost().commit(watched, lock, caller);
+    innermost().commit(watched, held, caller);
   }
 
   /** Sends nothing: the database releases the lock when the transaction ends. */
@@ -196,8 +144,5 @@ final class TransactionLock {
     added.clear();
     watched.endTransaction();
     prelude.reset();
-    held = null;
-    isDoubtful = false;
-    newerSavepoints.clear();
   }
 }

@@ -5,18 +5,17 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.election.internal.lineage.ParallelStreams;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fence.jdbc.internal.connections.JtaEnlistment;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect;
-import dev.incumbent.fence.jdbc.internal.dialects.H2FenceDialect;
-import dev.incumbent.fence.jdbc.internal.dialects.PostgresFenceDialect;
+import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.Trait;
 import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
-import dev.incumbent.fence.jdbc.internal.dialects.SqliteFenceDialect;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
-import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Wrapper;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,37 +40,94 @@ final class TransactionTasks {
   private final JtaTaskChecks jta;
   private final AuditedStatements audit;
   private final DriverSession session;
+  private final JtaEnlistment enlistment;
 
   /** What the tasks remember, until the transaction is reset. */
-  Lineage lineage = Lineage.NONE;
+  private Lineage lineage = Lineage.NONE;
 
   /** What the latest statement's task remembers, if its JTA transaction checks that instead. */
-  Lineage managed = Lineage.NONE;
+  private Lineage managed = Lineage.NONE;
 
-  /**
-   * SQL text has turned autocommit on, unnoticed by the driver. Until the driver's mode changes.
-   */
-  boolean isAutocommitByCommand;
-
-  /** A transaction may have ended unknown to the driver, which then starts no other. Likewise. */
-  boolean mayHaveEndedUnseen;
+  /** {@link #tryMakeReadOnly} has succeeded, and no error can have ended the transaction since. */
+  private boolean isReadOnly;
 
   TransactionTasks(
       ConnectionTransaction transaction,
       Connection target,
       DataSourceState state,
       AuditedStatements audit,
-      DriverSession session) {
+      JtaEnlistment enlistment) {
     this.transaction = transaction;
     this.target = target;
     this.rows = state.rows();
     this.jta = state.jtaTasks();
     this.audit = audit;
-    this.session = session;
+    this.session = transaction.session();
+    this.enlistment = enlistment;
   }
 
   boolean isEmpty() {
     return lineage.isEmpty();
+  }
+
+  /** Unlike {@link #isEmpty}, this counts the tasks that JTA checks. */
+  boolean hasAny() {
+    return !lineage.isEmpty() || !managed.isEmpty();
+  }
+
+  Stream<Leadership> leaderships() {
+    return lineage.with(managed).leaderships().stream();
+  }
+
+  Lineage lineage() {
+    return lineage;
+  }
+
+  /** Keeps the tasks of a transaction that has outlasted a reset, or is repeated. */
+  void restore(Lineage earlier) {
+    lineage = earlier;
+  }
+
+  void reset() {
+    lineage = Lineage.NONE;
+    isReadOnly = false;
+    audit.isTaskChecked = false;
+  }
+
+  /** A task that commits the work of others is checked too, as a leader would be. */
+  void noteCommitter() throws SQLException {
+    Lineage own = Lineage.ofWrite();
+    if (!own.isEmpty()
+        && (!isReadOnly || session.hasUnseenWrites())
+        && (transaction.hasWork() || session.hasOpenTransaction())) {
+      lineage = lineage.with(own);
+    }
+  }
+
+  /** Whether a lost task's query would have a transaction without the work of anyone else. */
+  boolean mayBecomeReadOnly() throws SQLException {
+    return !transaction.isRefused()
+        && !session.isBegunByCommand()
+        && !session.isAutocommitByCommand()
+        && (target.getAutoCommit() || (isEmpty() && (isReadOnly || !transaction.hasWork())));
+  }
+
+  /** Forgets the tasks, before such a query. */
+  void forget() {
+    lineage = Lineage.NONE;
+    managed = Lineage.NONE;
+  }
+
+  /** See {@link FenceDialect#tryMakeReadOnly}. A JTA transaction may have ended unseen. */
+  boolean tryMakeReadOnly() throws SQLException {
+    if (!isReadOnly || enlistment.isActive()) {
+      isReadOnly = rows.dialect(target).tryMakeReadOnly(target);
+    }
+    return isReadOnly;
+  }
+
+  void noteFailedQuery() {
+    isReadOnly = false;
   }
 
   /**
@@ -92,7 +148,7 @@ final class TransactionTasks {
       return false;
     }
     own.noteStatement(() -> SqlCommands.isPureQuery(sql));
-    lineage = own.with(transaction.isInAutocommit() ? Lineage.NONE : lineage);
+    lineage = own.with(session.isInAutocommit() ? Lineage.NONE : lineage);
     if (lineage.isEmpty()) {
       return false;
     }
@@ -101,7 +157,7 @@ final class TransactionTasks {
       lineage.leaderships().forEach(Lineage::requireValid);
     } catch (IncumbentException e) {
       ParallelStreams.noteRejection();
-      if (transaction.isBegunByCommand()) {
+      if (session.isBegunByCommand()) {
         rollBackByCommand();
       }
       throw e;
@@ -138,7 +194,7 @@ final class TransactionTasks {
       if (!target.getAutoCommit()) {
         throw ConnectionTransaction.checked(transaction.refuse(e));
       }
-      if (transaction.isBegunByCommand()) {
+      if (session.isBegunByCommand()) {
         rollBackByCommand();
       }
       throw e;
@@ -153,8 +209,7 @@ final class TransactionTasks {
   /** A pool does not know of this transaction, and would leave it to the next borrower. */
   private void rollBackByCommand() {
     session.rollBackByCommand();
-    audit.rolledBack();
-    transaction.reset();
+    transaction.rolledBack();
   }
 
   /** Runs SQL text of a task that may commit. The check covers it up to its first commit. */
@@ -170,7 +225,7 @@ final class TransactionTasks {
       return result;
     } finally {
       // A script may have started the next transaction.
-      lineage = transaction.isInAutocommit() ? Lineage.NONE : before;
+      lineage = session.isInAutocommit() ? Lineage.NONE : before;
       audit.isTaskChecked = false;
     }
   }
@@ -181,41 +236,15 @@ final class TransactionTasks {
     audit.isTaskChecked = false;
   }
 
-  /**
-   * Whether each statement of a task may commit by itself, although the driver's autocommit is off.
-   */
   boolean mayCommitUnseen() throws SQLException {
-    if (lineage.isEmpty() || !(isAutocommitByCommand || mayHaveEndedUnseen)) {
-      return false;
-    }
-    FenceDialect dialect = rows.dialect(target);
-    return isAutocommitByCommand
-        || dialect instanceof SqliteFenceDialect
-        || (transaction.demarcation() == Demarcation.BEGIN_COMMAND
-            && !(dialect instanceof PostgresFenceDialect));
+    return !lineage.isEmpty() && session.mayCommitUnseen();
   }
 
   /** For a savepoint, SQLite's driver leaves autocommit mode, unknown to a pool and to SQLite. */
   void afterSavepoint(boolean wasInAutocommit) throws SQLException {
-    if (wasInAutocommit
-        && !Lineage.current().isEmpty()
-        && rows.dialect(target) instanceof SqliteFenceDialect) {
+    if (wasInAutocommit && !Lineage.current().isEmpty() && session.has(Trait.DRIVER_MISSES_ENDS)) {
       target.setAutoCommit(false);
-      mayHaveEndedUnseen = true;
-    }
-  }
-
-  /** An error can end a transaction, unknown to SQLite's driver, and to any after a BEGIN. */
-  void noteFailure(SQLException error) {
-    try {
-      if (!(rows.dialect(target) instanceof SqliteFenceDialect sqlite)) {
-        mayHaveEndedUnseen = true;
-      } else if (!sqlite.survives(target)) {
-        mayHaveEndedUnseen = true;
-        UnnamedStatements.execute(target, "ROLLBACK");
-      }
-    } catch (SQLException e) {
-      error.addSuppressed(e);
+      session.notePossibleEnd();
     }
   }
 
@@ -229,9 +258,7 @@ final class TransactionTasks {
               ? executeCommitting(commands, () -> audited(commands, call))
               : audited(commands, call);
     } catch (SQLException e) {
-      boolean isOpen =
-          !(rows.dialect(target) instanceof SqliteFenceDialect sqlite) || sqlite.survives(target);
-      if (isOpen && keepsPartialWork(e)) {
+      if (!rows.dialect(target).restartIfEnded(target) && keepsPartialWork(e)) {
         commitUnlocked(statement);
         throw new PartialFailure(e);
       }
@@ -252,9 +279,9 @@ final class TransactionTasks {
 
   /** In autocommit mode, what a batch or a procedure wrote before its error would be stored. */
   private boolean keepsPartialWork(SQLException error) throws SQLException {
-    return transaction.demarcation() != Demarcation.ONE_STATEMENT
+    return session.demarcation() != Demarcation.ONE_STATEMENT
         && !transaction.isRefused()
-        && !(rows.dialect(target) instanceof PostgresFenceDialect)
+        && !session.has(Trait.ATOMIC_CALLS)
         && !SqlStates.isConnectionLost(error)
         && !SqlStates.isRetryable(error)
         && !SqlStates.needsAutocommit(error);
@@ -265,7 +292,7 @@ final class TransactionTasks {
     TaskCheck check = lineage.isEmpty() ? null : check(false);
     // SQLite's transaction outlasts a commit that finds the file busy.
     Lineage staying = lineage;
-    Runnable report = transaction.report.prepare();
+    Runnable committed = transaction.prepareCommit();
     try (check) {
       if (caller instanceof Statement && PostgresDriver.isBehind(target)) {
         PostgresDriver.addWarnings(caller, PostgresDriver.commit(target));
@@ -273,14 +300,12 @@ final class TransactionTasks {
         target.commit();
       }
       staying = Lineage.NONE;
-      if (check != null && check.isFenced() && rows.dialect(target) instanceof H2FenceDialect h2) {
-        h2.requireAlive(target);
+      if (check != null && check.isFenced()) {
+        rows.dialect(target).confirmCommit(target);
       }
-      audit.committed(false);
-      report.run();
+      committed.run();
     } finally {
-      audit.rolledBack();
-      transaction.reset();
+      transaction.rolledBack();
       lineage = staying;
     }
   }
@@ -291,7 +316,7 @@ final class TransactionTasks {
     if (!lineage.isEmpty()
         && !transaction.isRefused()
         && !session.isGone()
-        && !transaction.isInAutocommit()) {
+        && !session.isInAutocommit()) {
       check(false).close();
     }
   }

@@ -5,17 +5,16 @@
  * on a fence row to {@code check}.
  *
  * <p>Start with {@code FencedConnection}, which finds each statement's leaderships ({@code
- * NestedWriters}), and {@code ConnectionTransaction}, which has the state table of a transaction.
- * In autocommit mode, a statement is an {@code AutocommitCall} or a {@code StreamedQuery}. {@code
- * TransactionTasks} checks the tasks that a leader has started, {@code DriverSession} finds work
- * that has bypassed the proxies, and {@code AuditedStatements} reports to audits. {@code
- * ChangedRows} and {@code JtaWrites} find the commits that have written. All connections share a
- * {@code DataSourceState}, with its {@code ElectionRows}.
+ * NestedWriters}), and {@code ConnectionTransaction}, which moves through a {@code
+ * TransactionState}. In autocommit mode, a statement is an {@code AutocommitCall} or a {@code
+ * StreamedQuery}. {@code TransactionTasks} checks the tasks that a leader has started, {@code
+ * DriverSession} finds work that has bypassed the proxies, and {@code AuditedStatements} reports to
+ * audits. {@code ChangedRows} and {@code JtaWrites} find the commits that have written. All
+ * connections share a {@code DataSourceState}, with its {@code ElectionRows}.
  *
- * <p>{@code TransactionLock} knows whether a transaction still holds its lock, and {@code
- * TransactionPrelude} which statements may precede the check. A task is checked by {@code
- * TaskCheck} or {@code JtaTaskChecks}, against the work that {@code Lineage} or {@code
- * ParallelStreams} finds.
+ * <p>{@code TransactionLock} locks a transaction's rows, and {@code TransactionPrelude} knows which
+ * statements may precede the check. A task is checked by {@code TaskCheck} or {@code
+ * JtaTaskChecks}, against the work that {@code Lineage} or {@code ParallelStreams} finds.
  */
 @ApiStatus.Internal
 @NullMarked

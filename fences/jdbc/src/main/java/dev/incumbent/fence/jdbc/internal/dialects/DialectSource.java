@@ -34,6 +34,11 @@ public final class DialectSource {
     return Optional.ofNullable(known.get());
   }
 
+  /** False until the product has been detected. */
+  public boolean has(FenceDialect.Trait trait) {
+    return known().filter(it -> it.has(trait)).isPresent();
+  }
+
   public FenceDialect of(Connection connection) throws SQLException {
     FenceDialect dialect = known.get();
     if (dialect == null) {

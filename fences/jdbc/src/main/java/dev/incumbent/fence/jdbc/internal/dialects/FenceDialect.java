@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc.internal.dialects;
 
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.fence.jdbc.FenceRecord;
+import dev.incumbent.fence.jdbc.internal.drivers.PgpoolProbe;
 import dev.incumbent.fencing.GrantId;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,12 +26,51 @@ public sealed interface FenceDialect
    */
   long SEARCH_MILLIS = 10_000;
 
+  /** What a database or its driver does, where the remedy is not the dialect's own SQL. */
+  enum Trait {
+    /** A writer has the database's only lock already, and no claim can end it. */
+    SINGLE_WRITER,
+    /** The lock of {@link #hold} is exclusive, so transactions cannot share a row. */
+    LOCKS_EXCLUDE,
+    /** {@link #hold} can set a timeout after which the server ends an idle transaction. */
+    LIMITS_IDLING,
+    /** A change of the isolation level commits the open transaction. */
+    ISOLATION_CHANGE_COMMITS,
+    /** Some statements must precede the check, which would fix their snapshot. */
+    HAS_PRELUDE,
+    /** A {@code Blob} or {@code Clob} writes to the database without a statement. */
+    LARGE_OBJECTS_WRITE,
+    /** In a transaction, a procedure cannot commit, and a failed call leaves no work. */
+    ATOMIC_CALLS,
+    /** A call that is rejected inside a transaction may have committed, and cannot be repeated. */
+    FAILS_AFTER_COMMITS,
+    /** The driver starts no new transaction after one that SQL text or an error has ended. */
+    DRIVER_MISSES_ENDS,
+    /** The driver follows a transaction that SQL text has started. */
+    DRIVER_SEES_BEGIN,
+    /** The driver reads warnings and streamed rows on demand, which a commit would precede. */
+    FETCHES_LAZILY,
+    /** An XA branch that has ended cannot run another statement. */
+    XA_CANNOT_RESUME,
+    /** A statement is cancelled from another session, by its id. */
+    CANCELS_BY_ID,
+    /** {@link #endHolders} can take up to {@link #SEARCH_MILLIS}. */
+    SLOW_SEARCH
+  }
+
+  boolean has(Trait trait);
+
   /** The table, in the schema that this instance was created for. */
   FenceTable table();
 
   /** The statement that creates the table if it does not exist. */
   default String ddl() {
     return table().sql(FenceTable.DDL);
+  }
+
+  /** Whether {@link #ddl} must not run, because a new table would hide one that is in use. */
+  default boolean isTableOnPath(Connection connection) throws SQLException {
+    return false;
   }
 
   /** The server's own name and version. */
@@ -43,7 +83,7 @@ public sealed interface FenceDialect
 
   /**
    * Locks the fence row against claims until the transaction ends, then reads it. The limit applies
-   * only where {@link #limitsIdling}.
+   * only with {@link Trait#LIMITS_IDLING}.
    *
    * @param grant the writer's own (S-6), which the transaction presents to protected tables
    */
@@ -72,6 +112,20 @@ public sealed interface FenceDialect
     return holdOrRead(connection, scope, grant, idle, false);
   }
 
+  /** Reads the row in a transaction that cannot write. Accepts a standby as {@link #holdOrRead}. */
+  default LockedFence read(Connection connection, String scope) throws SQLException {
+    return new LockedFence(table().read(connection, scope), "");
+  }
+
+  /**
+   * Whether a task's SQL in autocommit mode cannot share a transaction with a check after it.
+   *
+   * @param canRepeat whether it can run again if the server rejects it in that transaction
+   */
+  default boolean needsCheckFirst(String sql, boolean canRepeat) {
+    return SqlCommands.controlsTransaction(sql);
+  }
+
   /**
    * Like {@link #hold}, directly before the commit of a task's transaction, which needs no marker.
    *
@@ -82,7 +136,7 @@ public sealed interface FenceDialect
       Connection connection, String scope, GrantId grant, IdleLimit idle, TaskLock lock)
       throws SQLException {
     try {
-      return lock == TaskLock.NEVER || (lock == TaskLock.IF_WRITTEN && hasSingleWriter())
+      return lock == TaskLock.NEVER || (lock == TaskLock.IF_WRITTEN && has(Trait.SINGLE_WRITER))
           ? table().read(connection, scope)
           : holdForOneStatement(connection, scope, grant, idle).row();
     } catch (SQLException e) {
@@ -91,16 +145,6 @@ public sealed interface FenceDialect
       }
       throw e;
     }
-  }
-
-  /** Whether a writer has the database's only lock already, for which a reader must not wait. */
-  default boolean hasSingleWriter() {
-    return false;
-  }
-
-  /** Whether {@link #hold} can set a timeout after which the server ends an idle transaction. */
-  default boolean limitsIdling() {
-    return false;
   }
 
   /** Which sessions a claim on this connection can end. Does not need the table. */
@@ -112,6 +156,22 @@ public sealed interface FenceDialect
    */
   default List<String> blockedPeers(Connection claims) throws SQLException {
     return List.of();
+  }
+
+  /** Some ordinary users that may use the fence, and whose sessions are beyond this reach. */
+  default List<String> unreachableWriters(Connection claims, EvictionReach reach)
+      throws SQLException {
+    return List.of();
+  }
+
+  /** The probe of the claims' data source; empty if Pgpool-II cannot serve this database. */
+  default Optional<PgpoolProbe> findPgpool() {
+    return Optional.empty();
+  }
+
+  /** Whether the server has MariaDB's {@code innodb_snapshot_isolation}, on or off. */
+  default boolean hasSnapshotIsolation(Connection connection) throws SQLException {
+    return false;
   }
 
   /** The schema in which this connection looks for the unqualified table; empty if unknown. */
@@ -127,18 +187,8 @@ public sealed interface FenceDialect
     return List.of();
   }
 
-  /** Whether the lock of {@link #hold} is exclusive, so that transactions cannot share a row. */
-  default boolean locksExclude() {
-    return false;
-  }
-
   /** Whether the statement commits, and so releases the lock, before it takes effect. */
   default boolean commitsImplicitly(String sql) {
-    return false;
-  }
-
-  /** Whether a change of the isolation level commits the open transaction. */
-  default boolean commitsAtIsolationChange() {
     return false;
   }
 
@@ -149,7 +199,14 @@ public sealed interface FenceDialect
    */
   default boolean survives(Connection connection, LockedFence held, SQLException error)
       throws SQLException {
-    return true;
+    return !restartIfEnded(connection);
+  }
+
+  /**
+   * Returns true, in a new transaction, if an error has ended the last one unknown to the driver.
+   */
+  default boolean restartIfEnded(Connection connection) throws SQLException {
+    return false;
   }
 
   /**
@@ -190,8 +247,12 @@ public sealed interface FenceDialect
   default boolean commit(Connection connection, LockedFence held, Wrapper caller)
       throws SQLException {
     connection.commit();
+    confirmCommit(connection);
     return true;
   }
+
+  /** Throws if a claim may have rolled back the transaction whose commit has just succeeded. */
+  default void confirmCommit(Connection connection) throws SQLException {}
 
   /** Whether the transaction of a failed commit is known to have been rolled back. */
   default boolean wasRolledBack(Connection other, String transaction) throws SQLException {
@@ -218,8 +279,10 @@ public sealed interface FenceDialect
     return "1 = 1";
   }
 
-  /** The database's id for the connection's session. */
-  int sessionId(Connection connection) throws SQLException;
+  /** A read of the row with a commit that a deposed primary cannot complete, if there is one. */
+  default Optional<String> findConfirmingRead() {
+    return Optional.empty();
+  }
 
   /**
    * Reads the row and prepares the connection for a claim. A wait for a lock must end soon, by
@@ -262,7 +325,7 @@ public sealed interface FenceDialect
   }
 
   /** Throws if the response to {@link #committing} shows that the commit may not be durable. */
-  void requireDurable(Statement committed) throws SQLException;
+  default void requireDurable(Statement committed) throws SQLException {}
 
   /** The update's outcome after {@link #committing} or {@link #requireDurable} has failed. */
   RaiseOutcome afterFailure(SQLException failure);

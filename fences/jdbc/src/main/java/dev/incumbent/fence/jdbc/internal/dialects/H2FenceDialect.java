@@ -3,10 +3,7 @@ package dev.incumbent.fence.jdbc.internal.dialects;
 import dev.incumbent.coordinators.jdbc.internal.H2Mode;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.fence.jdbc.FenceRecord;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.BlockingSession;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ClaimStart;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.RaiseOutcome;
+import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.GrantId;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -15,7 +12,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.Wrapper;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -91,7 +87,7 @@ public final class H2FenceDialect implements FenceDialect {
 
   @Override
   public EvictionReach evictionReach(Connection claims) throws SQLException {
-    return isAdmin(claims)
+    return UnnamedStatements.isTrue(claims, IS_ADMIN)
         ? EvictionReach.ALL
         : EvictionReach.none(
             "the user that claims is not an administrator", "Run ALTER USER … ADMIN TRUE.");
@@ -103,18 +99,13 @@ public final class H2FenceDialect implements FenceDialect {
   }
 
   @Override
-  public boolean locksExclude() {
-    return true;
+  public boolean has(Trait trait) {
+    return trait == Trait.LOCKS_EXCLUDE || trait == Trait.ISOLATION_CHANGE_COMMITS;
   }
 
   @Override
   public boolean commitsImplicitly(String sql) {
     return SqlCommands.isDefinition(sql) || SqlCommands.isTemporaryDefinition(sql);
-  }
-
-  @Override
-  public boolean commitsAtIsolationChange() {
-    return true;
   }
 
   @Override
@@ -131,11 +122,8 @@ public final class H2FenceDialect implements FenceDialect {
 
   /** The current transaction's id; empty if it has neither changed nor locked anything. */
   private static String transaction(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("SELECT TRANSACTION_ID()")) {
-      rows.next();
-      return Objects.requireNonNullElse(rows.getString(1), "");
-    }
+    return Objects.requireNonNullElse(
+        UnnamedStatements.column(connection, "SELECT TRANSACTION_ID()").getFirst(), "");
   }
 
   /** H2 assigns a transaction id at the first change. */
@@ -149,30 +137,14 @@ public final class H2FenceDialect implements FenceDialect {
    * this checks afterwards that the session is still alive.
    */
   @Override
-  public boolean commit(Connection connection, LockedFence held, Wrapper caller)
-      throws SQLException {
-    connection.commit();
-    requireAlive(connection);
-    return true;
-  }
-
-  public void requireAlive(Connection connection) throws SQLException {
+  public void confirmCommit(Connection connection) throws SQLException {
     try {
-      var _ = sessionId(connection);
+      var _ = UnnamedStatements.column(connection, "SELECT SESSION_ID()");
     } catch (SQLException e) {
       throw new SQLException(
           "the session ended at about the time of the commit: " + e.getMessage(),
           SqlStates.COMPLETION_UNKNOWN,
           e);
-    }
-  }
-
-  @Override
-  public int sessionId(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("SELECT SESSION_ID()")) {
-      rows.next();
-      return rows.getInt(1);
     }
   }
 
@@ -201,9 +173,7 @@ public final class H2FenceDialect implements FenceDialect {
     if (beforeMillis <= LOCK_WAIT_MILLIS) {
       return List.of();
     }
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("SET LOCK_TIMEOUT " + LOCK_WAIT_MILLIS);
-    }
+    UnnamedStatements.execute(connection, "SET LOCK_TIMEOUT " + LOCK_WAIT_MILLIS);
     return List.of("SET LOCK_TIMEOUT " + beforeMillis);
   }
 
@@ -229,9 +199,6 @@ public final class H2FenceDialect implements FenceDialect {
             || failure.getErrorCode() == TABLE_RIGHTS_REQUIRED;
     return refused ? RaiseOutcome.NO : RaiseOutcome.UNKNOWN;
   }
-
-  @Override
-  public void requireDurable(Statement committed) {}
 
   @Override
   public void makeDurable(Statement statement) throws SQLException {
@@ -284,18 +251,11 @@ public final class H2FenceDialect implements FenceDialect {
 
   /** Without the privilege, H2 shows a user only its own session, which looks like no blocker. */
   private static void requireAdmin(Connection connection) throws SQLException {
-    if (!isAdmin(connection)) {
+    if (!UnnamedStatements.isTrue(connection, IS_ADMIN)) {
       throw new SQLException(
           "the user may not end another session",
           String.valueOf(ADMIN_RIGHTS_REQUIRED),
           ADMIN_RIGHTS_REQUIRED);
-    }
-  }
-
-  private static boolean isAdmin(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(IS_ADMIN)) {
-      return rows.next() && rows.getBoolean(1);
     }
   }
 }

@@ -7,11 +7,6 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.fence.jdbc.FenceRecord;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.BlockingSession;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ClaimStart;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.RaiseOutcome;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ServerIdentity;
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
@@ -25,6 +20,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -209,6 +205,15 @@ public final class MysqlFenceDialect implements FenceDialect {
   }
 
   @Override
+  public boolean has(Trait trait) {
+    return switch (trait) {
+      case FAILS_AFTER_COMMITS, FETCHES_LAZILY, XA_CANNOT_RESUME, CANCELS_BY_ID, SLOW_SEARCH ->
+          true;
+      default -> false;
+    };
+  }
+
+  @Override
   public FenceTable table() {
     return table;
   }
@@ -319,7 +324,8 @@ public final class MysqlFenceDialect implements FenceDialect {
           ? hold(connection, scope, grant, idle)
           : readAndMark(connection, scope);
     } catch (SQLException e) {
-      if (e.getErrorCode() == READ_ONLY_TRANSACTION || isReadOnlySession(connection)) {
+      if (e.getErrorCode() == READ_ONLY_TRANSACTION
+          || UnnamedStatements.isTrue(connection, "SELECT @@SESSION.tx_read_only")) {
         return readAndMark(connection, scope);
       }
       if (!connection.isReadOnly()) {
@@ -341,7 +347,7 @@ public final class MysqlFenceDialect implements FenceDialect {
     return new LockedFence(row, MysqlRowLock.SAVEPOINT);
   }
 
-  /** Reads the row in a transaction that cannot write. Accepts a standby as {@link #holdOrRead}. */
+  @Override
   public LockedFence read(Connection connection, String scope) throws SQLException {
     return new LockedFence(
         isMariadb && connection.isReadOnly()
@@ -350,11 +356,17 @@ public final class MysqlFenceDialect implements FenceDialect {
         UNMARKED);
   }
 
-  private static boolean isReadOnlySession(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("SELECT @@SESSION.tx_read_only")) {
-      return rows.next() && rows.getBoolean(1);
-    }
+  /** A check after {@code SQL_CALC_FOUND_ROWS} would replace the result of {@code FOUND_ROWS()}. */
+  @Override
+  public boolean needsCheckFirst(String sql, boolean canRepeat) {
+    return SqlCommands.controlsTransaction(sql)
+        || sql.toUpperCase(Locale.ROOT).contains("SQL_CALC_FOUND_ROWS");
+  }
+
+  @Override
+  public boolean hasSnapshotIsolation(Connection connection) throws SQLException {
+    String variable = "SHOW VARIABLES LIKE 'innodb_snapshot_isolation'";
+    return isMariadb && !UnnamedStatements.column(connection, variable).isEmpty();
   }
 
   /**
@@ -452,16 +464,6 @@ public final class MysqlFenceDialect implements FenceDialect {
     }
   }
 
-  /** The id is an unsigned 32-bit number. */
-  @Override
-  public int sessionId(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("SELECT CONNECTION_ID()")) {
-      rows.next();
-      return (int) rows.getLong(1);
-    }
-  }
-
   /** Needs no short lock timeout, because a cancellation ends a lock wait immediately. */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
@@ -511,9 +513,6 @@ public final class MysqlFenceDialect implements FenceDialect {
   public boolean isLocked(Connection connection, String scope) throws SQLException {
     return lock.isLocked(connection, scope);
   }
-
-  @Override
-  public void requireDurable(Statement committed) {}
 
   @Override
   public void makeDurable(Statement statement) {}

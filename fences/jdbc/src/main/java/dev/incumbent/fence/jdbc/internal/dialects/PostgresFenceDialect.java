@@ -1,15 +1,11 @@
 package dev.incumbent.fence.jdbc.internal.dialects;
 
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.coordinators.jdbc.internal.OtherSchemas;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.fence.jdbc.FenceRecord;
 import dev.incumbent.fence.jdbc.TableProtection;
 import dev.incumbent.fence.jdbc.internal.FenceRefusals;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.BlockingSession;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ClaimStart;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.RaiseOutcome;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ServerIdentity;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
 import dev.incumbent.fence.jdbc.internal.drivers.PgpoolProbe;
 import dev.incumbent.fence.jdbc.internal.drivers.PostgresDriver;
@@ -78,6 +74,11 @@ public final class PostgresFenceDialect implements FenceDialect {
          AND NOT pg_has_role(usesysid, 'pg_signal_backend', 'USAGE')
        ORDER BY 1\
       """;
+
+  private static final String UNREACHABLE_WRITERS =
+      "SELECT rolname FROM pg_roles WHERE rolcanlogin AND NOT rolsuper AND NOT (%s) AND"
+          + " has_column_privilege(oid, to_regclass('{table}'), 'claimed_at', 'UPDATE')"
+          + " ORDER BY 1 LIMIT 3";
 
   private static final String TABLE_SCHEMA =
       "SELECT relnamespace::regnamespace FROM pg_class WHERE oid = to_regclass('{table}')";
@@ -171,6 +172,10 @@ public final class PostgresFenceDialect implements FenceDialect {
   private static final String LOCK_ANY_ROW =
       "SELECT " + SYNCHRONOUS + " FROM {table} LIMIT 1 FOR KEY SHARE SKIP LOCKED";
 
+  private static final String CONFIRMING_READ =
+      "SELECT %s, %s FROM {table} WHERE scope = ? FOR KEY SHARE; COMMIT"
+          .formatted(FenceTable.COLUMNS, SYNCHRONOUS);
+
   /** Tries the {@link FenceQueue} before the row, like every other statement. Waits for neither. */
   private static final String RAISE_IF_FREE =
       """
@@ -256,7 +261,7 @@ public final class PostgresFenceDialect implements FenceDialect {
 
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
-  public final PgpoolProbe pgpool = new PgpoolProbe();
+  private final PgpoolProbe pgpool = new PgpoolProbe();
   private final FenceTable table;
   private final String canHold;
 
@@ -280,13 +285,22 @@ public final class PostgresFenceDialect implements FenceDialect {
     return table;
   }
 
+  /** {@code IF NOT EXISTS} looks only in the first schema of the search path. */
+  @Override
+  public boolean isTableOnPath(Connection connection) throws SQLException {
+    if (OtherSchemas.isOnPath(connection, FenceTable.NAME)) {
+      return true;
+    }
+    OtherSchemas.requireNone(
+        connection,
+        FenceTable.NAME,
+        "set incumbent.schema, the builder's schema(NAME), or #schema=NAME in a fence's URL");
+    return false;
+  }
+
   @Override
   public String version(Connection connection) throws SQLException {
-    try (Statement statement = UnnamedStatements.create(connection);
-        ResultSet rows = statement.executeQuery("SELECT version()")) {
-      rows.next();
-      return rows.getString(1);
-    }
+    return UnnamedStatements.column(connection, "SELECT version()").getFirst();
   }
 
   @Override
@@ -382,8 +396,22 @@ public final class PostgresFenceDialect implements FenceDialect {
   }
 
   @Override
-  public boolean limitsIdling() {
-    return true;
+  public boolean has(Trait trait) {
+    return switch (trait) {
+      case LIMITS_IDLING, HAS_PRELUDE, LARGE_OBJECTS_WRITE, ATOMIC_CALLS, DRIVER_SEES_BEGIN -> true;
+      default -> false;
+    };
+  }
+
+  /** A procedure that commits fails in a transaction. */
+  @Override
+  public boolean needsCheckFirst(String sql, boolean canRepeat) {
+    return !canRepeat && SqlCommands.isCall(sql);
+  }
+
+  @Override
+  public Optional<PgpoolProbe> findPgpool() {
+    return Optional.of(pgpool);
   }
 
   /** The rules are those of {@code pg_signal_backend} in {@code signalfuncs.c}. */
@@ -419,6 +447,13 @@ public final class PostgresFenceDialect implements FenceDialect {
   @Override
   public List<String> blockedPeers(Connection claims) throws SQLException {
     return UnnamedStatements.column(claims, table.sql(BLOCKED_PEERS));
+  }
+
+  @Override
+  public List<String> unreachableWriters(Connection claims, EvictionReach reach)
+      throws SQLException {
+    String query = UNREACHABLE_WRITERS.formatted(reach.condition().replace("session_user", "oid"));
+    return UnnamedStatements.column(claims, table.sql(query));
   }
 
   @Override
@@ -538,15 +573,6 @@ public final class PostgresFenceDialect implements FenceDialect {
     }
   }
 
-  @Override
-  public int sessionId(Connection connection) throws SQLException {
-    try (Statement statement = UnnamedStatements.create(connection);
-        ResultSet rows = statement.executeQuery("SELECT pg_backend_pid()")) {
-      rows.next();
-      return rows.getInt(1);
-    }
-  }
-
   /** Needs no short lock timeout, because a cancellation ends a lock wait immediately. */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
@@ -572,6 +598,12 @@ public final class PostgresFenceDialect implements FenceDialect {
   @Override
   public Optional<String> findLockQuery() {
     return Optional.of(table.sql(LOCK_IF_GRANTED));
+  }
+
+  /** Its lock is that of {@link #LOCK_ANY_ROW}. */
+  @Override
+  public Optional<String> findConfirmingRead() {
+    return Optional.of(table.sql(CONFIRMING_READ));
   }
 
   @Override

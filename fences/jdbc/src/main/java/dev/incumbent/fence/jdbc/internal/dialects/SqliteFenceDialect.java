@@ -1,15 +1,13 @@
 package dev.incumbent.fence.jdbc.internal.dialects;
 
+import static dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements.column;
+import static dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements.execute;
+
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.error.Failure;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.BlockingSession;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.ClaimStart;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.LockedFence;
-import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.RaiseOutcome;
 import dev.incumbent.fencing.GrantId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -63,8 +61,8 @@ public final class SqliteFenceDialect implements FenceDialect {
   }
 
   @Override
-  public boolean hasSingleWriter() {
-    return true;
+  public boolean has(Trait trait) {
+    return trait == Trait.SINGLE_WRITER || trait == Trait.DRIVER_MISSES_ENDS;
   }
 
   @Override
@@ -145,27 +143,16 @@ public final class SqliteFenceDialect implements FenceDialect {
    * its own rollback would fail. A {@code BEGIN} that succeeds repairs both.
    */
   @Override
-  public boolean survives(Connection connection, LockedFence held, SQLException error)
-      throws SQLException {
-    return survives(connection);
-  }
-
-  public boolean survives(Connection connection) throws SQLException {
+  public boolean restartIfEnded(Connection connection) throws SQLException {
     try {
       execute(connection, "BEGIN");
-      return false;
+      return true;
     } catch (SQLException e) {
       if (String.valueOf(e.getMessage()).contains("within a transaction")) {
-        return true;
+        return false;
       }
       throw e;
     }
-  }
-
-  /** SQLite has no session ids: every waiter waits for the file's single writer. */
-  @Override
-  public int sessionId(Connection connection) {
-    return 0;
   }
 
   /**
@@ -178,11 +165,11 @@ public final class SqliteFenceDialect implements FenceDialect {
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
     List<String> undo =
         List.of(
-            "PRAGMA busy_timeout = " + ask(connection, "PRAGMA busy_timeout"),
-            "PRAGMA synchronous = " + ask(connection, "PRAGMA synchronous"));
+            "PRAGMA busy_timeout = " + column(connection, "PRAGMA busy_timeout").getFirst(),
+            "PRAGMA synchronous = " + column(connection, "PRAGMA synchronous").getFirst());
     execute(connection, "PRAGMA busy_timeout = " + LOCK_WAIT_MILLIS);
     execute(connection, "PRAGMA synchronous = EXTRA");
-    return new ClaimStart(table.read(connection, scope), sessionId(connection), undo);
+    return new ClaimStart(table.read(connection, scope), 0, undo);
   }
 
   @Override
@@ -197,9 +184,6 @@ public final class SqliteFenceDialect implements FenceDialect {
   }
 
   @Override
-  public void requireDurable(Statement committed) {}
-
-  @Override
   public void makeDurable(Statement statement) {}
 
   @Override
@@ -211,19 +195,5 @@ public final class SqliteFenceDialect implements FenceDialect {
   @Override
   public String missingRight(SQLException refusal) {
     return "";
-  }
-
-  private static int ask(Connection connection, String pragma) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(pragma)) {
-      rows.next();
-      return rows.getInt(1);
-    }
-  }
-
-  private static void execute(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 }

@@ -17,21 +17,22 @@ public final class TransactionInvariants {
     var transaction = (ConnectionTransaction) source.transactions().ofThread().toList().getLast();
     boolean isInTransaction =
         PostgresDriver.findIsInTransaction(fenced.unwrap(PoolHandle.class).connection())
-            .orElse(transaction.lock.isHeld());
+            .orElse(transaction.isHeld());
     NestedWriters writer = transaction.isRefused() ? null : transaction.writer();
     int rows = transaction.lock.rows().size();
 
     require(writer == null ? rows == 0 : rows >= writer.all().size(), "a row per writer", after);
-    require(writer != null || !transaction.lock.isHeld(), "a lock has a writer", after);
+    require(writer != null || !transaction.isHeld(), "a lock has a writer", after);
     require(writer == null || transaction.isOpen(), "a writer's transaction is open", after);
     require(writer == null || !transaction.session().isGone(), "a writer has a session", after);
-    require(writer == null || !transaction.isBegunByCommand(), "no BEGIN is fenced", after);
-    require(!transaction.lock.isHeld() || isInTransaction, "a lock has a transaction", after);
+    require(
+        writer == null || !transaction.session().isBegunByCommand(), "no BEGIN is fenced", after);
+    require(!transaction.isHeld() || isInTransaction, "a lock has a transaction", after);
     // After a task's refusal, a savepoint can start an empty transaction.
     boolean isLeaderRefused = transaction.isRefused() && transaction.writer() != null;
     require(!isLeaderRefused || !isInTransaction, "a refusal has rolled back", after);
     require(
-        transaction.demarcation() != Demarcation.ONE_STATEMENT,
+        !transaction.session().demarcation().isOfFence(),
         "the fence's own transaction has ended",
         after);
   }
