@@ -45,6 +45,11 @@
  * connection was unwrapped in autocommit mode, as Jdbi's {@code PostgresPlugin} does for each
  * handle. On MySQL and MariaDB, an autocommit statement with warnings adds one.
  *
+ * <p>A task's check on PostgreSQL takes two more round trips on a connection's first use, with
+ * several leaderships, in JTA, through an untested wrapper, and with the driver's {@code autosave},
+ * {@code preferQueryMode=simple} or {@code prepareThreshold=-1}. Otherwise it runs in a
+ * subtransaction, which uses a second transaction id if the task has written.
+ *
  * <p>In autocommit mode, a batch, a statement other than {@code SELECT}, {@code INSERT}, {@code
  * UPDATE}, {@code DELETE} and {@code REPLACE}, or one that starts with a comment costs two in all
  * on PostgreSQL, five on MariaDB, and six on MySQL and H2. A failed statement of {@code

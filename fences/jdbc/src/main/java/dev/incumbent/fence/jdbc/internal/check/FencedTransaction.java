@@ -119,6 +119,11 @@ public final class FencedTransaction {
     return check.holdForTask(connection, writer, lock);
   }
 
+  /** See {@link FenceDialect#tryCommitForTask}. */
+  public boolean tryCommitForTask(Connection connection, Wrapper caller) throws SQLException {
+    return dialects.of(connection).tryCommitForTask(connection, config.scope(), writer, caller);
+  }
+
   /** The check of a streamed query, whose snapshot it starts. */
   public void checkWithoutLock(WatchedConnection connection) throws SQLException {
     var _ = check.hold(connection, writer, (it, same, scope, _, _) -> it.read(same, scope), false);

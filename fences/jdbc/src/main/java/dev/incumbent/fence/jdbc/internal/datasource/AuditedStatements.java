@@ -54,6 +54,11 @@ public final class AuditedStatements {
     hasEnded = false;
   }
 
+  void taskPassed() {
+    isTaskChecked = true;
+    locked();
+  }
+
   void endedOnDriver(boolean commits, boolean isLocked) {
     if (commits) {
       committed(isLocked);

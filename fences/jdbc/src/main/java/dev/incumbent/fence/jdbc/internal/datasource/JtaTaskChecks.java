@@ -47,6 +47,10 @@ public final class JtaTaskChecks {
     return true;
   }
 
+  boolean isInTransaction() {
+    return JtaSuspension.findTransaction(pool) != null;
+  }
+
   /** Atomikos ends the branch of a connection that is closed, and MySQL cannot resume it. */
   void beforeClose(Connection connection) throws SQLException {
     if (open.isEmpty() || !DriverProxy.isOf("com.atomikos.", connection)) {

@@ -7,6 +7,7 @@ import dev.incumbent.fence.jdbc.internal.check.FencedTransaction;
 import dev.incumbent.fence.jdbc.internal.dialects.FenceDialect.TaskLock;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Wrapper;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
@@ -59,6 +60,21 @@ final class TaskCheck implements AutoCloseable {
       }
       passed.add(work);
     }
+  }
+
+  /**
+   * Returns whether one round trip has checked this work and committed. If not, nothing changed.
+   */
+  boolean tryCommit(Connection connection, Leadership work, Wrapper caller) throws SQLException {
+    if (needsNoCheck(work)
+        || Lineage.isGuess(work)
+        || !Lineage.tasks(work).beginCommit(this, isOver)) {
+      return false;
+    }
+    begun.add(work);
+    return work.remaining().toMillis() > 0
+        && rows.canCheck(connection, work)
+        && rows.forTask(connection, work).tryCommitForTask(connection, caller);
   }
 
   private boolean hold(Connection connection, Leadership work, boolean mayWriteLater)

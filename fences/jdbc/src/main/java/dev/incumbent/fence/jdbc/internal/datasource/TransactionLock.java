@@ -61,6 +61,10 @@ final class TransactionLock {
     mayBeSerializable |= sql.toUpperCase(Locale.ROOT).contains("SERIALIZABLE");
   }
 
+  boolean mayBeReadOnly() {
+    return mayBeReadOnly;
+  }
+
   boolean mayBeSerializable() {
     return mayBeSerializable;
   }

@@ -200,8 +200,7 @@ final class TransactionTasks {
       throw e;
     }
     if (check.isFenced()) {
-      audit.isTaskChecked = true;
-      audit.locked();
+      audit.taskPassed();
     }
     return check;
   }
@@ -289,6 +288,9 @@ final class TransactionTasks {
 
   /** Commits a transaction that belongs to no leadership, but possibly to tasks. */
   void commitUnlocked(Wrapper caller) throws SQLException {
+    if (lineage.leaderships().size() == 1 && tryCommitWithCheck(caller)) {
+      return;
+    }
     TaskCheck check = lineage.isEmpty() ? null : check(false);
     // SQLite's transaction outlasts a commit that finds the file busy.
     Lineage staying = lineage;
@@ -307,6 +309,35 @@ final class TransactionTasks {
     } finally {
       transaction.rolledBack();
       lineage = staying;
+    }
+  }
+
+  /** Sends the commit as SQL, so it must be one that the driver and the pool would accept. */
+  private boolean tryCommitWithCheck(Wrapper caller) throws SQLException {
+    if (!PostgresDriver.canRecoverFromScript(target)
+        || target.getAutoCommit()
+        || jta.isInTransaction()
+        || target.isReadOnly()
+        || transaction.lock.mayBeReadOnly()) {
+      return false;
+    }
+    Lineage staying = lineage;
+    Runnable committed = transaction.prepareCommit();
+    try (TaskCheck check = new TaskCheck(rows, () -> false)) {
+      if (!check.tryCommit(target, lineage.leaderships().getFirst(), caller)) {
+        return false;
+      }
+      audit.taskPassed();
+      committed.run();
+      return true;
+    } catch (SQLException e) {
+      if (PostgresDriver.isStillInTransaction(target, e)) {
+        throw ConnectionTransaction.checked(transaction.refuse(e));
+      }
+      // The commit itself has failed, or its outcome is unknown.
+      transaction.rolledBack();
+      lineage = staying;
+      throw e;
     }
   }
 

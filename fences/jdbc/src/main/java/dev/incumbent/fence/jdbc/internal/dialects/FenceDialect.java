@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc.internal.dialects;
 
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.fence.jdbc.FenceRecord;
+import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.internal.drivers.PgpoolProbe;
 import dev.incumbent.fencing.GrantId;
 import java.sql.Connection;
@@ -145,6 +146,19 @@ public sealed interface FenceDialect
       }
       throw e;
     }
+  }
+
+  /**
+   * Checks a task and commits, in one round trip.
+   *
+   * @param caller as for {@link #commit}
+   * @return false if the transaction is unchanged, and needs {@link #holdForTask}
+   * @throws SQLException the commit's own error, unless the transaction is still open
+   */
+  default boolean tryCommitForTask(
+      Connection connection, String scope, FencedWriter writer, Wrapper caller)
+      throws SQLException {
+    return false;
   }
 
   /** Which sessions a claim on this connection can end. Does not need the table. */

@@ -4,6 +4,7 @@ import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.coordinators.jdbc.internal.OtherSchemas;
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.fence.jdbc.FenceRecord;
+import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.TableProtection;
 import dev.incumbent.fence.jdbc.internal.FenceRefusals;
 import dev.incumbent.fence.jdbc.internal.drivers.DriverProxy;
@@ -18,11 +19,13 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.sql.Wrapper;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -104,7 +107,24 @@ public final class PostgresFenceDialect implements FenceDialect {
       "SELECT CASE WHEN %s THEN NOT current_setting('transaction_read_only')::boolean"
           + " AND has_any_column_privilege(to_regclass('{table}'), 'SELECT')"
           + " AND has_any_column_privilege(to_regclass('{table}'), 'UPDATE') END,"
-          + " pg_current_xact_id_if_assigned() IS NOT NULL";
+          + " pg_current_xact_id_if_assigned() IS NOT NULL, pg_backend_pid()";
+
+  /**
+   * A task's check with its commit. No pause can come between them, so it needs no idle limit. It
+   * takes the locks and settings of {@link #HOLD} only if the transaction has written. Like {@link
+   * #COMMIT_IF_SAME}, it fails unless the row is the writer's, and the server skips the commit. The
+   * savepoint then keeps the task's work for the full check.
+   */
+  private static final String COMMIT_IF_GRANTED =
+      """
+      SAVEPOINT incumbent_task;
+      SELECT /* fails if a task needs the fence's full check */ width_bucket(0::float8, 0, 1, (
+        CASE WHEN pg_current_xact_id_if_assigned() IS NULL THEN EXISTS (SELECT %1$s)
+        ELSE (SELECT count(*) FROM (SELECT %2$s, set_config('incumbent.grant_id', grant_id, true),
+          set_config('incumbent.scope', scope, true) %1$s FOR SHARE) AS own) = 1 END)::integer); COMMIT\
+      """
+          .formatted(
+              "FROM {table} WHERE scope = ? AND token = ? AND grant_id = ?", FenceQueue.SHARED);
 
   private static final String FAILED_TRANSACTION = "25P02";
 
@@ -144,7 +164,7 @@ public final class PostgresFenceDialect implements FenceDialect {
           + HEAR_AT_COMMIT;
 
   /** {@code invalid_argument_for_width_bucket_function}. */
-  private static final String ANOTHER_TRANSACTION = "2201G";
+  private static final String NO_BUCKETS = "2201G";
 
   private static final String START_CLAIM =
       "SELECT " + FenceTable.COLUMNS + ", pg_backend_pid() FROM {table} WHERE scope = ?";
@@ -268,6 +288,14 @@ public final class PostgresFenceDialect implements FenceDialect {
   /** The text of {@link #HOLD} for each rule. */
   private final Map<IdleRule, String> holds = new ConcurrentHashMap<>();
 
+  /**
+   * Whether a driver's connection may send {@link #COMMIT_IF_GRANTED}, whose failures the server
+   * logs. True once the full check has found its own grant there, and absent again after another
+   * grant. False permanently after any other error, such as a tenant's role would repeat.
+   */
+  private final Map<Connection, Boolean> checksWithCommit =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   /** Whether the most recent check ran without a pooler. */
   private volatile boolean isDirect;
 
@@ -385,6 +413,7 @@ public final class PostgresFenceDialect implements FenceDialect {
       if (!rows.next() || !rows.getBoolean(1)) {
         return Optional.empty();
       }
+      isDirect = UnnamedStatements.isDirect(connection, rows.getInt(3));
       needsLock = lock == TaskLock.ALWAYS || (lock == TaskLock.IF_WRITTEN && rows.getBoolean(2));
     } catch (SQLException e) {
       if (FAILED_TRANSACTION.equals(e.getSQLState())) {
@@ -392,7 +421,40 @@ public final class PostgresFenceDialect implements FenceDialect {
       }
       throw e;
     }
-    return needsLock ? hold(connection, scope, grant, idle).row() : table.read(connection, scope);
+    Optional<FenceRecord> row =
+        needsLock ? hold(connection, scope, grant, idle).row() : table.read(connection, scope);
+    if (commitsAsSql(connection)
+        && row.filter(it -> it.grant().equals(grant.toString())).isPresent()) {
+      checksWithCommit.putIfAbsent(DriverConnections.physical(connection), true);
+    }
+    return row;
+  }
+
+  @Override
+  public boolean tryCommitForTask(
+      Connection connection, String scope, FencedWriter writer, Wrapper caller)
+      throws SQLException {
+    Connection driver = DriverConnections.physical(connection);
+    if (!commitsAsSql(connection) || !checksWithCommit.getOrDefault(driver, false)) {
+      return false;
+    }
+    try (PreparedStatement statement = prepareFrequent(connection, table.sql(COMMIT_IF_GRANTED))) {
+      for (int first : new int[] {1, 4}) {
+        statement.setString(first, scope);
+        statement.setLong(first + 1, writer.token().value());
+        statement.setString(first + 2, writer.grant().toString());
+      }
+      statement.execute();
+      PostgresDriver.addWarnings(caller, statement.getWarnings());
+      return true;
+    } catch (SQLException e) {
+      if (!PostgresDriver.isStillInTransaction(connection, e)) {
+        throw e;
+      }
+      checksWithCommit.compute(driver, (_, _) -> NO_BUCKETS.equals(e.getSQLState()) ? null : false);
+      UnnamedStatements.execute(connection, "ROLLBACK TO incumbent_task; RELEASE incumbent_task");
+      return false;
+    }
   }
 
   @Override
@@ -520,7 +582,7 @@ public final class PostgresFenceDialect implements FenceDialect {
       warned = warning(warnings).isPresent();
       PostgresDriver.addWarnings(caller, warnings);
     } catch (SQLException e) {
-      if (ANOTHER_TRANSACTION.equals(e.getSQLState())) {
+      if (NO_BUCKETS.equals(e.getSQLState())) {
         return false;
       }
       throw SqlStates.isConnectionLost(e) && !SqlStates.surelyRolledBack(e)

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc.internal.drivers;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import java.io.InputStream;
 import java.io.Reader;
 import java.sql.Connection;
@@ -13,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.QueryExecutor;
 import org.postgresql.core.TransactionState;
+import org.postgresql.jdbc.AutoSave;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PgStatement;
+import org.postgresql.jdbc.PreferQueryMode;
 import org.postgresql.util.ByteStreamWriter;
 
 /** What PostgreSQL's driver offers beyond the JDBC API. Every method also works without it. */
@@ -27,6 +30,24 @@ public final class PostgresDriver {
     return driver == null
         ? Optional.empty()
         : Optional.of(driver.getTransactionState() != TransactionState.IDLE);
+  }
+
+  /** Whether a script that ends with a commit has certainly failed before that. */
+  public static boolean isStillInTransaction(Connection connection, SQLException error) {
+    return !SqlStates.isConnectionLost(error) && findIsInTransaction(connection).orElse(false);
+  }
+
+  /**
+   * Whether a transaction is open, and a savepoint at the start of a script would survive an error
+   * in it. The driver must not roll back by itself, send the rest of the script after the error, or
+   * have the script parsed first.
+   */
+  public static boolean canRecoverFromScript(Connection connection) {
+    return find(connection) instanceof PgConnection driver
+        && driver.getTransactionState() == TransactionState.OPEN
+        && driver.getAutosave() == AutoSave.NEVER
+        && driver.getPreferQueryMode() != PreferQueryMode.SIMPLE
+        && !driver.getForceBinary();
   }
 
   public static boolean isBehind(Connection connection) {
