@@ -31,7 +31,7 @@ final class TourRules {
               "A fenced transaction",
               15,
               "A task's commit",
-              10,
+              20,
               "The built-in cluster",
               25));
 
