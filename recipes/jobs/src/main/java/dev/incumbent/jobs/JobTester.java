@@ -32,8 +32,8 @@ public final class JobTester {
 
   /**
    * Runs a queued job's rows that are due by {@code upTo}, including those that it enqueues, and
-   * each instant of a schedule until then. The rows must have been committed. Call it from one
-   * thread at a time.
+   * each instant of a schedule until then. It runs one attempt at a time, and none after a failure.
+   * The rows must have been committed. Call it from one thread at a time.
    *
    * @return the attempts, which have all succeeded. Empty if no row was due, or the name is paused
    * @throws AssertionError if one fails, with the job's exception as the cause, or if rows are

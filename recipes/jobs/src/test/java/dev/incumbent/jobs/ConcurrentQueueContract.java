@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** The rules for databases with row locks, on which callers and attempts run side by side. */
 abstract class ConcurrentQueueContract extends QueueContract {
-  private TransactionalJobTask waitingIn(String payload) {
+  TransactionalJobTask waitingIn(String payload) {
     return (run, tx) -> {
       write(tx, run.payload());
       if (run.payload().equals(payload) && run.attempt() == 1) {
@@ -34,6 +34,7 @@ abstract class ConcurrentQueueContract extends QueueContract {
   @Test
   void q2_aCancelledAttemptCannotCommit() throws Exception {
     Jobs jobs = worker("a", it -> it.pollInterval(Duration.ofMinutes(1)));
+    List<RunRecord> recorded = recorded(jobs);
     jobs.queue().enqueueOrReplace("pay", "k", "cancelled");
     jobs.handleTransactional(PAY, waitingIn("cancelled"));
     Await.until(started);
@@ -46,6 +47,7 @@ abstract class ConcurrentQueueContract extends QueueContract {
     awaitEmpty();
     Await.answer(jobs.drain());
     assertThat(effects()).containsExactly("again");
+    assertThat(recorded).extracting(RunRecord::state).containsExactly(RunState.SUCCEEDED);
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import java.sql.SQLException;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
@@ -60,6 +61,48 @@ class PostgresQueueTest extends ConcurrentQueueContract {
     Await.until(() -> column("SELECT n_tup_del" + table).equals(List.of("60")));
     assertThat(Long.parseLong(column("SELECT seq_tup_read + idx_tup_fetch" + table).getFirst()))
         .isLessThan(10_000);
+  }
+
+  private Jobs workerAt(String isolation) {
+    HikariDataSource pool = pool(url);
+    pool.setTransactionIsolation(isolation);
+    pool.setAutoCommit(false);
+    return replica("a", FencedDataSource.of(pool), it -> it.clock(JobTable.clockOf(dialect)));
+  }
+
+  @Test
+  void completionsDoNotConflictUnderSerializable() throws Exception {
+    Jobs jobs = workerAt("TRANSACTION_SERIALIZABLE");
+    List<RunRecord> recorded = recorded(jobs);
+    for (int i = 0; i < 40; i++) {
+      jobs.queue().repeat("pay", "tenant " + i, "0 0 0 1 1 *", ZoneOffset.UTC);
+      jobs.queue().enqueue("pay");
+    }
+    execute("UPDATE incumbent_queue SET due = 0, scheduled_for = 1 WHERE aside = 0");
+
+    jobs.handleTransactional(
+        PAY,
+        (run, tx) -> {
+          write(tx, run.key());
+          jobs.queue().enqueue("mail");
+        });
+
+    Await.until(() -> recorded.size() >= 80);
+    assertThat(recorded).extracting(RunRecord::detail).containsOnly("");
+  }
+
+  @Test
+  void aCallDuringAnAttemptIsNoFailureUnderRepeatableRead() throws Exception {
+    Jobs jobs = workerAt("TRANSACTION_REPEATABLE_READ");
+    jobs.handleTransactional(PAY.maxAttempts(1), waitingIn("first"));
+    jobs.queue().enqueueOrReplace("pay", "k", "first");
+    Await.until(started);
+
+    jobs.queue().enqueueOrReplace("pay", "k", "second");
+    resumes.countDown();
+
+    Await.until(() -> effects().contains("second"));
+    assertThat(keys()).isEmpty();
   }
 
   private void runRows(JobQueue queue) throws SQLException {

@@ -7,10 +7,12 @@ import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.QueuedRun.State;
+import dev.incumbent.jobs.internal.JobLog;
 import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -22,6 +24,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +56,19 @@ abstract class QueueContract extends JobsFixture {
   /** A replica whose rows run only through {@link JobTester}. */
   Jobs manual() {
     return worker("manual", it -> it.cronEnabled(false));
+  }
+
+  List<RunRecord> recorded(Jobs jobs) {
+    List<RunRecord> runs = new CopyOnWriteArrayList<>();
+    closeLater(
+        jobs.observe(
+            new JobListener() {
+              @Override
+              public void recorded(RunRecord run, Throwable error) {
+                runs.add(run);
+              }
+            }));
+    return runs;
   }
 
   List<String> keys() throws SQLException {
@@ -181,6 +198,74 @@ abstract class QueueContract extends JobsFixture {
     assertThat(store.retryFailed("pay")).isOne();
     awaitEmpty();
     assertThat(effects()).containsExactly("card 4111 1111", "newer");
+  }
+
+  @Test
+  void q2_aCompletionThatASavepointUndoesIsNoSuccess() throws Exception {
+    Jobs jobs = worker("a");
+    jobs.handleWithOwnTransaction(
+        PAY,
+        run -> {
+          try (Connection tx = jobs.dataSource().getConnection()) {
+            tx.setAutoCommit(false);
+            write(tx, run.attempt());
+            Savepoint before = tx.setSavepoint();
+            run.complete(tx);
+            tx.rollback(before);
+            tx.commit();
+          }
+        });
+
+    jobs.queue().enqueueOrReplace("pay", "k");
+
+    var _ = awaitState(jobs.queue(), "k", State.FAILED);
+    assertThat(effects()).containsExactly("1");
+  }
+
+  @Test
+  void theTesterStartsNothingAfterAFailure() throws Exception {
+    Jobs jobs = manual();
+    List<String> attempts = new CopyOnWriteArrayList<>();
+    jobs.handleTransactional(
+        PAY,
+        (run, _) -> {
+          attempts.add(run.key());
+          throw new IllegalStateException("declined");
+        });
+    jobs.queue().enqueueOrReplace("pay", "a");
+    jobs.queue().enqueueOrReplace("pay", "b");
+
+    assertThatThrownBy(() -> JobTester.runQueued(jobs, "pay", LATER))
+        .hasRootCauseMessage("declined");
+
+    Await.answer(jobs.drain());
+    assertThat(attempts).containsExactly("a");
+  }
+
+  @Test
+  void anErrorShowsNoPayloadOfItsBatch() throws Exception {
+    Jobs jobs = worker("a");
+    jobs.queue().enqueueOrReplace("pay", "good", "harmless");
+    jobs.queue().enqueueOrReplace("pay", "bad", "card 4111, password=x, " + "long ".repeat(200));
+    List<String> lines = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(JobLog.LOG.getName());
+    log.setFilter(it -> lines.add(new SimpleFormatter().format(it)));
+    closeLater(() -> log.setFilter(null));
+
+    jobs.handleBatches(
+        PAY.maxAttempts(1),
+        2,
+        (runs, _) -> {
+          for (JobRun run : runs) {
+            if (run.key().equals("bad")) {
+              throw new IllegalStateException("cannot parse " + run.payload(), new Exception());
+            }
+          }
+        });
+
+    assertThat(awaitState(jobs.queue(), "bad", State.FAILED).detail()).contains("parse [payload]");
+    Await.answer(jobs.drain());
+    assertThat(lines).anyMatch(it -> it.contains("'good'")).noneMatch(it -> it.contains("card 4"));
   }
 
   @Test

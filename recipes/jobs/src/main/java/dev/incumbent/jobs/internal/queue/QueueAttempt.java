@@ -1,5 +1,6 @@
 package dev.incumbent.jobs.internal.queue;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.internal.AttemptLeadership;
 import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fence.jdbc.internal.connections.CommitActions;
@@ -87,6 +88,9 @@ final class QueueAttempt {
   /** The completion has begun, so the rows may be gone because they have committed. */
   private volatile boolean isCompleting;
 
+  /** A transaction has the completion, and may have committed. */
+  private volatile boolean hasCompleted;
+
   /** The completion did not get its rows. That is no failure of the code. */
   private volatile boolean isSuperseded;
 
@@ -136,7 +140,7 @@ final class QueueAttempt {
         own.code().runHere(handler.plan.options().timeout(), ending -> finish(own, ending));
       }
     } catch (SQLException | InterruptedException | RuntimeException e) {
-      host.reporter().notRecorded(claimed.getFirst().row(), e, null);
+      host.reporter().notRecorded(claimed, e, null);
     } finally {
       LocalWorkers.RUNNING.remove();
       if (!hasStarted) {
@@ -162,7 +166,7 @@ final class QueueAttempt {
         store(List.of(row.id()), (it, _) -> QueuePlan.admitted(row, it, outcome.get(), now))
             .get(row.id());
     if (change != null) {
-      host.reporter().report(handler, row, outcome.get(), Duration.ZERO, null);
+      host.reporter().report(handler, row, outcome.get(), Duration.ZERO, null, null);
     }
     return Optional.ofNullable(change).map(Change::row).filter(it -> it.claim() != null);
   }
@@ -201,28 +205,39 @@ final class QueueAttempt {
   /** Removes or advances the rows in the handler's transaction. */
   private boolean complete(Connection connection, RunRecord succeeded) throws SQLException {
     isCompleting = true;
-    QueueTable table = host.results().database().table(connection);
+    try {
+      return complete(host.results().database().table(connection));
+    } catch (SQLException e) {
+      // Under REPEATABLE READ, a caller's change since the snapshot ends up here.
+      isSuperseded = SqlStates.isRetryable(e);
+      throw e;
+    }
+  }
+
+  private boolean complete(QueueTable table) throws SQLException {
+    QueueTable direct = table.at(claimed);
     List<RowId> left = new ArrayList<>(rows.keySet());
     if (rows.values().stream().anyMatch(it -> it.repeat() == null)) {
-      Set<String> deleted = new HashSet<>(table.deleteFinished(left, claim));
+      Set<String> deleted = new HashSet<>(direct.deleteFinished(left, claim));
       left.removeIf(it -> deleted.contains(it.key()));
     }
     List<Change> changes = new ArrayList<>();
     long endNanos = System.nanoTime() + COMPLETION_WAIT.toNanos();
-    while (!left.isEmpty()) {
+    for (QueueTable next = direct; !left.isEmpty(); next = table) {
       Map<RowId, Change> written =
-          QueueResults.write(table, left, claim, decision(Outcome::success));
+          QueueResults.write(next, left, claim, decision(Outcome::success));
       left.removeAll(written.keySet());
       changes.addAll(written.values());
-      if (!left.isEmpty() && (System.nanoTime() - endNanos > 0 || !pause())) {
+      if (!left.isEmpty() && next.equals(table) && (System.nanoTime() - endNanos > 0 || !pause())) {
         isSuperseded = true;
         return false;
       }
     }
+    hasCompleted = true;
     AttemptState state = Objects.requireNonNull(started).state();
     CommitActions.register(
         host.results().fenced(),
-        connection,
+        table.connection(),
         () -> {
           state.noteCommitted();
           QueueResults.wake(changes);
@@ -257,8 +272,7 @@ final class QueueAttempt {
       if (hasSucceeded(own, ending)) {
         Lineage.detach(leadership);
         handler.successes.add(age());
-        rows.values()
-            .forEach(it -> host.reporter().report(handler, it, Outcome.success(it), age(), error));
+        report(rows.keySet(), Outcome::success, error);
       } else {
         fail(own, ending);
       }
@@ -267,7 +281,7 @@ final class QueueAttempt {
         Thread.sleep(PAUSE_MILLIS);
       }
     } catch (SQLException | InterruptedException | RuntimeException e) {
-      host.reporter().notRecorded(claimed.getFirst().row(), e, error);
+      host.reporter().notRecorded(claimed, e, error);
     } finally {
       own.commits().close();
       leadership.end();
@@ -285,8 +299,7 @@ final class QueueAttempt {
     }
     // A completion whose commit was not confirmed has succeeded if its rows have lost their claim.
     return own.state().findCommitted().isPresent()
-        || (own.state().hasWrittenCompletion()
-            && store(rows.keySet(), (stored, _) -> Change.to(stored)).isEmpty());
+        || (hasCompleted && store(rows.keySet(), (stored, _) -> Change.to(stored)).isEmpty());
   }
 
   private void fail(Started own, Ending ending) throws SQLException, InterruptedException {
@@ -294,9 +307,13 @@ final class QueueAttempt {
     JobAttempt.Cause cause =
         isSuperseded
             ? new JobAttempt.Cause(
-                End.CUT_SHORT, "The row was cancelled, or a caller kept it locked.")
+                End.CUT_SHORT, "The completion conflicted with another transaction.")
             : own.code().explain(RemoteWorker.of(handler.task), handler.plan.options(), isShutdown);
-    String why = QueueReporter.withoutPayloads(cause.why(), rows.values());
+    Throwable error = own.code().error();
+    String why =
+        ending == Ending.THREW && !isSuperseded
+            ? QueueReporter.describe(error, rows.values())
+            : cause.why();
     QueueRow first = rows.values().iterator().next();
     boolean wouldRepeat =
         outcome(first, cause.end(), Commits.NONE, why).state() == RunState.RETRYING;
@@ -322,11 +339,20 @@ final class QueueAttempt {
     if (isFinal && !stored.isEmpty()) {
       Lineage.detach(leadership);
     }
+    rows.values().stream()
+        .filter(it -> !stored.containsKey(it.id()))
+        .forEach(host.reporter()::gone);
+    if (cause.end() != End.NOT_STARTED) {
+      report(stored.keySet(), outcomes, error);
+    }
+  }
+
+  private void report(
+      Set<RowId> ids, Function<QueueRow, Outcome> outcomes, @Nullable Throwable error) {
+    Throwable shown = QueueReporter.shown(error, rows.values());
     for (QueueRow row : rows.values()) {
-      if (!stored.containsKey(row.id())) {
-        host.reporter().gone(row);
-      } else if (cause.end() != End.NOT_STARTED) {
-        host.reporter().report(handler, row, outcomes.apply(row), age(), own.code().error());
+      if (ids.contains(row.id())) {
+        host.reporter().report(handler, row, outcomes.apply(row), age(), error, shown);
       }
     }
   }

@@ -7,6 +7,7 @@ import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.fence.jdbc.internal.connections.CommitActions;
 import dev.incumbent.fence.jdbc.internal.connections.JtaSuspension;
 import dev.incumbent.jobs.internal.queue.LocalWorkers.WakeUp;
@@ -83,7 +84,8 @@ public record QueueCalls(QueueDatabase database, QueueTransactions transactions)
             id,
             null,
             (table, place) -> {
-              Optional<Locked> seen = table.find(id, place, false);
+              Optional<Locked> seen =
+                  mustWriteFirst(table) ? Optional.empty() : table.find(id, place, false);
               long now = seen.isPresent() ? seen.get().now() : table.now();
               QueueRow fresh = QueuePlan.repeating(id, randomId(), schedule, now);
               if (seen.filter(it -> QueuePlan.hasSchedule(it.row(), fresh)).isEmpty()) {
@@ -103,7 +105,7 @@ public record QueueCalls(QueueDatabase database, QueueTransactions transactions)
         null,
         (table, place) -> {
           // Locking an absent key would lock a gap on MySQL, and block other callers.
-          boolean adds = table.sql().isMysql();
+          boolean adds = table.sql().isMysql() || mustWriteFirst(table);
           Optional<QueueRow> stored =
               (adds
                       ? addOrLock(table, place, id, Run.fresh(randomId(), "", 0), null, null, false)
@@ -117,6 +119,11 @@ public record QueueCalls(QueueDatabase database, QueueTransactions transactions)
           }
           return stored.isPresent();
         });
+  }
+
+  /** On SQLite, a transaction that has read fails instead of waiting for another writer. */
+  private static boolean mustWriteFirst(QueueTable table) {
+    return table.sql().dialect() == SqlDialect.SQLITE;
   }
 
   public Optional<QueueRow> find(RowId id) {

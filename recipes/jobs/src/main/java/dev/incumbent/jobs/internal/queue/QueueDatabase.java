@@ -87,7 +87,7 @@ public final class QueueDatabase {
       known = new QueueSql(access.table(connection));
       sql = known;
     }
-    return new QueueTable(known, connection);
+    return new QueueTable(known, connection, "");
   }
 
   /** Runs unfenced statements in autocommit mode. */

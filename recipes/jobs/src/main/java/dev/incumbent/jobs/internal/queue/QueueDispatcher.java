@@ -75,8 +75,9 @@ public final class QueueDispatcher {
    *
    * @param wasDue its {@code due} before the claim
    * @param hasSiblings whether its key has other rows, of which one may be running
+   * @param address its {@code ctid} on PostgreSQL, and otherwise empty
    */
-  public record Claimed(QueueRow row, long wasDue, boolean hasSiblings) {}
+  public record Claimed(QueueRow row, long wasDue, boolean hasSiblings, String address) {}
 
   /**
    * What follows from a claim.

@@ -4,6 +4,7 @@ import dev.incumbent.jobs.JobListener;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.jobs.internal.ShutdownSafeLog;
+import dev.incumbent.jobs.internal.queue.QueueDispatcher.Claimed;
 import dev.incumbent.jobs.internal.queue.QueuePlan.Outcome;
 import dev.incumbent.jobs.internal.queue.QueueRow.Run;
 import dev.incumbent.jobs.internal.runner.AttemptState;
@@ -11,6 +12,7 @@ import dev.incumbent.jobs.internal.runner.JobReporter;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -59,13 +61,18 @@ record QueueReporter(String runner, JobListener listener, ShutdownSafeLog log) {
             : run.detail());
   }
 
-  /** Reports a result that the table has. */
+  /**
+   * Reports a result that the table has.
+   *
+   * @param shown the error as the log may have it
+   */
   void report(
       QueueHandler handler,
       QueueRow row,
       Outcome outcome,
       Duration took,
-      @Nullable Throwable error) {
+      @Nullable Throwable error,
+      @Nullable Throwable shown) {
     Run run = outcome.run();
     boolean isCounted = run.attempts() > row.run().attempts() || outcome.state() == RunState.MISSED;
     RunRecord record =
@@ -83,12 +90,7 @@ record QueueReporter(String runner, JobListener listener, ShutdownSafeLog log) {
           " (to repeat this run: incumbent jobs run %s --key=%s)"
               .formatted(row.id().job(), quoted(row.id().key()));
       JobReporter.log(
-          log,
-          "Queued job " + row.id(),
-          record,
-          handler.plan.options().repeats(),
-          command,
-          shown(error, row));
+          log, "Queued job " + row.id(), record, handler.plan.options().repeats(), command, shown);
     }
     listener.recorded(record, error);
   }
@@ -108,16 +110,21 @@ record QueueReporter(String runner, JobListener listener, ShutdownSafeLog log) {
     log.log(Level.WARNING, JobReporter.LEFT_BEHIND.formatted("queued job " + row.id()), null);
   }
 
-  void notRecorded(QueueRow row, Exception cause, @Nullable Throwable error) {
+  void notRecorded(List<Claimed> claimed, Exception cause, @Nullable Throwable error) {
+    List<QueueRow> rows = claimed.stream().map(Claimed::row).toList();
     log.log(
         Level.WARNING,
         "The result of queued job %s could not be recorded, so its next claimant decides: %s"
-            .formatted(row.id(), withoutPayloads(JobReporter.describe(cause), List.of(row))),
-        shown(error, row));
+            .formatted(rows.getFirst().id(), describe(cause, rows)),
+        shown(error, rows));
   }
 
   /** A parser's error often quotes its input. */
-  static String withoutPayloads(String text, Collection<QueueRow> rows) {
+  static String describe(@Nullable Throwable error, Collection<QueueRow> rows) {
+    return JobReporter.describe(error, it -> withoutPayloads(it, rows));
+  }
+
+  private static String withoutPayloads(String text, Collection<QueueRow> rows) {
     for (QueueRow row : rows) {
       String payload = row.run().payload();
       text = payload.length() < MIN_HIDDEN_LENGTH ? text : text.replace(payload, "[payload]");
@@ -125,13 +132,13 @@ record QueueReporter(String runner, JobListener listener, ShutdownSafeLog log) {
     return text;
   }
 
-  /** Leaves out a stack trace that would show the payload. */
-  private static @Nullable Throwable shown(@Nullable Throwable error, QueueRow row) {
+  /** Leaves out a stack trace that would show a payload. */
+  static @Nullable Throwable shown(@Nullable Throwable error, Collection<QueueRow> rows) {
     boolean showsPayload =
         Stream.iterate(error, Objects::nonNull, Throwable::getCause)
             .limit(20)
-            .map(String::valueOf)
-            .anyMatch(it -> !withoutPayloads(it, List.of(row)).equals(it));
+            .map(it -> it + Arrays.toString(it.getSuppressed()))
+            .anyMatch(it -> !withoutPayloads(it, rows).equals(it));
     return showsPayload ? null : error;
   }
 }

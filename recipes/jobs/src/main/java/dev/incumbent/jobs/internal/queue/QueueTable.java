@@ -36,8 +36,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A worker never waits for a row's lock. Otherwise a caller that enqueues a key, and then
  * updates what its handler has updated, would become a deadlock's victim.
+ *
+ * @param addresses empty, or the only versions of rows that a claim's statements look at
  */
-public record QueueTable(QueueSql sql, Connection connection) {
+public record QueueTable(QueueSql sql, Connection connection, String addresses) {
   /** Those after the primary key. */
   private static final String VALUE_COLUMNS =
       "run_id, payload, scheduled_for, failures, interruptions, state, detail, schedule,"
@@ -52,6 +54,15 @@ public record QueueTable(QueueSql sql, Connection connection) {
 
   private static final String UPDATE =
       "UPDATE {table} {by key} SET " + VALUE_COLUMNS.replace(",", " = ?,") + " = ?" + BY_ID;
+
+  private static final String INSERT =
+      "INSERT INTO {table} (" + COLUMNS + ") VALUES (" + marks(EXTRA - 1) + ")";
+
+  /** PostgreSQL's update of a locked row. It takes no predicate lock: see {@link #at}. */
+  private static final String UPSERT =
+      INSERT
+          + " ON CONFLICT (job_key, job, aside) DO UPDATE SET "
+          + VALUE_COLUMNS.replaceAll("\\w+", "$0 = EXCLUDED.$0");
 
   /** {@link QueuePlan#enqueued} by the database's clock, so that it needs no read first. */
   private static final String ADD =
@@ -83,12 +94,24 @@ public record QueueTable(QueueSql sql, Connection connection) {
       WITH fence AS MATERIALIZED ({lock}), picked AS MATERIALIZED (
         SELECT ctid AS tid, due AS was_due %s AND (due, job_key) > (?, ?)
           AND EXISTS (SELECT {flush} FROM fence OFFSET 0) %s)
-      UPDATE {table} q %s {now} FROM picked WHERE q.ctid = tid RETURNING %s, was_due, %s\
+      UPDATE {table} q %s {now} FROM picked WHERE q.ctid = tid RETURNING %s, was_due, %s,
+        q.ctid\
       """
           .formatted(DUE, IN_ORDER, TAKE, COLUMNS, SIBLINGS);
 
   /** A row that a caller has locked, and the database's time. */
   record Locked(QueueRow row, long now) {}
+
+  /**
+   * On PostgreSQL, finds these rows without an index, unless they have changed since their claim.
+   * Under {@code SERIALIZABLE}, an index scan locks a page that other attempts write.
+   */
+  QueueTable at(List<Claimed> rows) {
+    String all = rows.stream().map(Claimed::address).collect(Collectors.joining("\",\""));
+    return rows.getFirst().address().isEmpty()
+        ? this
+        : new QueueTable(sql, connection, "{\"" + all + "\"}");
+  }
 
   /**
    * Inserts a new run, unless its key exists or the connection finds the table elsewhere. On MySQL,
@@ -148,12 +171,11 @@ public record QueueTable(QueueSql sql, Connection connection) {
         deleted.add(change.getKey());
       } else {
         List<@Nullable Object> values = valuesOf(row);
-        Collections.rotate(values, -3);
-        var _ = sql.update(connection, UPDATE, values);
+        Collections.rotate(values, sql.isPostgres() ? 0 : -3);
+        var _ = sql.update(connection, sql.isPostgres() ? UPSERT : UPDATE, values);
       }
       if (aside != null) {
-        String insert = "INSERT INTO {table} (" + COLUMNS + ") VALUES (" + marks(EXTRA - 1) + ")";
-        var _ = sql.update(connection, insert, valuesOf(aside));
+        var _ = sql.update(connection, INSERT, valuesOf(aside));
       }
     }
     for (List<RowId> group : groups(deleted)) {
@@ -181,7 +203,9 @@ public record QueueTable(QueueSql sql, Connection connection) {
             CLAIM_IF_GRANTED
                 .replace("{lock}", lock)
                 .replace("{flush}", connection.getAutoCommit() ? NO_FLUSH : "1"),
-            it -> new Claimed(read(it), it.getLong(EXTRA), it.getBoolean(EXTRA + 1)),
+            it ->
+                new Claimed(
+                    read(it), it.getLong(EXTRA), it.getBoolean(EXTRA + 1), it.getString(EXTRA + 2)),
             values);
     rows.sort(Comparator.comparingLong(Claimed::wasDue).thenComparing(it -> it.row().id().key()));
     return rows;
@@ -202,7 +226,8 @@ public record QueueTable(QueueSql sql, Connection connection) {
                   new QueueRow(
                       row.id(), row.run(), row.repeat(), null, request.claim(), it.getLong(EXTRA)),
                   Objects.requireNonNull(row.due()),
-                  it.getBoolean(EXTRA + 1));
+                  it.getBoolean(EXTRA + 1),
+                  "");
             },
             Arrays.asList(request.job(), upTo, request.job(), request.limit()));
     for (List<RowId> group : groups(rows.stream().map(it -> it.row().id()).toList())) {
@@ -248,8 +273,12 @@ public record QueueTable(QueueSql sql, Connection connection) {
         : List.of();
   }
 
-  private static String heldAmong(List<RowId> group, boolean locks) {
-    return "FROM {table} {by key}" + byIds(group) + " AND claim = ?" + (locks ? " {skip}" : "");
+  /** An address can be reused, so the key is compared too, in a form that no index serves. */
+  private String heldAmong(List<RowId> group, boolean locks) {
+    String direct =
+        " WHERE job_key || '' IN (%s) AND job || '' = ? AND aside + 0 = ? AND ctid = ANY (?::tid[])";
+    String where = addresses.isEmpty() ? byIds(group) : direct.formatted(marks(group.size()));
+    return "FROM {table} {by key}" + where + " AND claim = ?" + (locks ? " {skip}" : "");
   }
 
   /** Two claimants of one key both ask after their commits, so at least one sees the other. */
@@ -280,9 +309,9 @@ public record QueueTable(QueueSql sql, Connection connection) {
     return values;
   }
 
-  private static List<Object> valuesOf(List<RowId> group, Claim claim) {
+  private List<Object> valuesOf(List<RowId> group, Claim claim) {
     List<Object> values = valuesOf(group);
-    values.add(claim.id());
+    values.addAll(addresses.isEmpty() ? List.of(claim.id()) : List.of(addresses, claim.id()));
     return values;
   }
 

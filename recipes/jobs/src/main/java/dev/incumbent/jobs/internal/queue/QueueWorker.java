@@ -254,6 +254,7 @@ public final class QueueWorker {
       shift = null;
     }
     slots.seek(wantsSlot, isFast);
+    long before = horizon();
     try {
       if (System.nanoTime() - pollNanos >= 0) {
         pollNanos = System.nanoTime() + settings.pollInterval().toNanos();
@@ -265,7 +266,7 @@ public final class QueueWorker {
     } catch (SQLException | RuntimeException e) {
       watch.failed(e, isStopped);
     }
-    long dueMillis = own == null ? Long.MAX_VALUE : own.dispatcher.nextTime(horizon()) - horizon();
+    long dueMillis = own == null ? Long.MAX_VALUE : own.dispatcher.nextTime(before) - horizon();
     return Math.min(pollNanos - System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(dueMillis));
   }
 
@@ -283,13 +284,18 @@ public final class QueueWorker {
 
   /** The batch sizes of the names that may start now. */
   private Map<String, Integer> startable() {
+    // In this order: an attempt reports its failure, which ends a test, before it is removed.
+    List<QueueHandler> busy =
+        trial == null ? List.of() : attempts.stream().map(it -> it.handler).toList();
     Optional<Trial> testing = findTrial();
     Map<String, Integer> sizes = new HashMap<>();
     for (QueueHandler it : handlers.values()) {
       if (it.isAdmitted
           && isInService(it.name())
           && it.hungThreads() < QueueHandler.MAX_HUNG_THREADS
-          && testing.map(test -> test.job().equals(it.name())).orElse(settings.cronEnabled())) {
+          && testing
+              .map(test -> test.job().equals(it.name()) && !busy.contains(it))
+              .orElse(settings.cronEnabled())) {
         sizes.put(it.name(), it.batchSize);
       }
     }
@@ -381,9 +387,10 @@ public final class QueueWorker {
     /** Returns whether it has sent a claim. It leaves a thread to the scheduled jobs. */
     boolean claim(Map<String, Integer> startable, boolean flushes) throws SQLException {
       Semaphore shared = settings.runSlots();
-      int free = shared.availablePermits() - (settings.maxConcurrentRuns() > 1 ? 1 : 0);
       long upTo = horizon();
       Optional<Trial> testing = findTrial();
+      int spare = shared.availablePermits() - (settings.maxConcurrentRuns() > 1 ? 1 : 0);
+      int free = testing.isPresent() ? Math.min(spare, 1) : spare;
       Optional<Request> request =
           dispatcher.nextClaim(startable, handlers.size(), free, QueueCalls.randomId(), upTo);
       if (request.isEmpty()) {

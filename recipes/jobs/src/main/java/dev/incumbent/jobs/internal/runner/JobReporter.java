@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,9 +153,14 @@ public final class JobReporter {
 
   /** The error and its root cause, without passwords. */
   public static String describe(@Nullable Throwable error) {
+    return describe(error, it -> it);
+  }
+
+  /** Like {@link #describe(Throwable)}. The filter sees each text before it is masked or cut. */
+  public static String describe(@Nullable Throwable error, UnaryOperator<String> filter) {
     Throwable root = error == null ? null : Causes.root(error);
-    String text = Secrets.mask(textOf(error));
-    String cause = Secrets.mask(textOf(root));
+    String text = Secrets.mask(filter.apply(textOf(error)));
+    String cause = Secrets.mask(filter.apply(textOf(root)));
     // A long statement in the message must leave room for the cause in the run's row.
     String start = text.replaceFirst("(?s)^(.{600}).+", "$1…");
     return text.equals(cause) || start.contains(cause) ? text : start + "; caused by " + cause;

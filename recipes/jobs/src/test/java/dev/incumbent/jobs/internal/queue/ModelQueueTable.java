@@ -142,7 +142,7 @@ final class ModelQueueTable {
       QueueRow taken = new QueueRow(row.id(), row.run(), row.repeat(), null, request.claim(), now);
       rows.put(row.id(), taken);
       unflushed.add(row);
-      claimed.add(new Claimed(taken, row.due(), siblings(row.id()).findAny().isPresent()));
+      claimed.add(new Claimed(taken, row.due(), siblings(row.id()).findAny().isPresent(), ""));
     }
     if (flushes) {
       unflushed.clear();

@@ -9,7 +9,8 @@ import javax.sql.DataSource;
 
 /**
  * What runs once the open transaction of a fenced connection has committed, whichever framework
- * commits it. Nothing may depend on it: it misses an implicit commit, and one that is unconfirmed.
+ * commits it. Nothing may depend on it: it misses an implicit commit, one that is unconfirmed, and
+ * one after a rollback to a savepoint.
  *
  * <p>Threads: like its connection.
  */

@@ -201,8 +201,10 @@ public final class FencedConnection {
         yield null;
       }
       case "rollback", "releaseSavepoint" -> {
-        if (args == null) {
+        if (method.getName().equals("rollback")) {
           var _ = commitActions.take();
+        }
+        if (args == null) {
           transaction.rollback(writer() != null);
         } else {
           endSavepoint(method, args);
