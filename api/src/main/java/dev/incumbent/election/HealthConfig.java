@@ -14,6 +14,9 @@ import java.util.Objects;
  * work has returned (S-5). The candidate rejoins after it has been healthy for the hold time
  * without a failed check.
  *
+ * <p>A check that hangs fails once per period. A shard member runs one check for all its shards,
+ * and resigns them when it is unhealthy.
+ *
  * @param period the time between the starts of two checks; 100 ms to 1 h
  * @param timeout how long a check may take; from 1 ms up to the period
  * @param unhealthyAfter the number of consecutive failed checks; 1 to 100

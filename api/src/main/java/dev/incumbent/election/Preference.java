@@ -14,6 +14,10 @@ import java.time.Duration;
  * lasts at least {@code interval} before it is preempted, however often the preferred candidate
  * comes and goes.
  *
+ * <p>It waits while the election is paused, and takes over within one interval of the resumption.
+ * It also waits during a backoff after failed work, which ends with its process, and for {@link
+ * Candidacy#deferPreference}.
+ *
  * <p>Not guaranteed: that the candidate eventually leads. The leader's work may not return, or an
  * operator may choose another successor.
  *

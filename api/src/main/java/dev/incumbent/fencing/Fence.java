@@ -13,6 +13,12 @@ import java.util.Optional;
  * are one atomic step, and a claim waits for, or aborts, every step that passed its check earlier
  * (S-3). A claim is committed on its own, before anything is read (S-4).
  *
+ * <p>An HTTP, S3, Redis, etcd, ZooKeeper or Kafka write waits until its own timeout. It stops
+ * waiting earlier if the lease ends, or shortly before a drain bound (S-5), and its outcome may
+ * then be unknown. A late write, such as a last checkpoint, still gets half of the time until that
+ * bound. With less than 200 ms left, the bound does not limit it. A MongoDB transaction waits for
+ * as long as the application's client allows.
+ *
  * <p>Implementations are thread-safe. {@link #claim} blocks on the store, for no longer than the
  * claim is valid.
  */

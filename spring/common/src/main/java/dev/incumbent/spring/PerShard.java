@@ -23,7 +23,8 @@ import java.lang.annotation.Target;
  * {@code @Transactional}, a call from within the same bean bypasses the annotation.
  *
  * <p>A job or a leader that calls the method covers only its own replica's shards, so the call
- * throws {@link IllegalStateException} unless that replica owns all of them.
+ * throws {@link IllegalStateException} unless that replica owns all of them. A call from another
+ * shard group is only reported.
  *
  * <p>To cache a shard's state in memory, load and drop it in a {@link ShardListener}.
  *
