@@ -12,7 +12,34 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What every database must show: the right check passes, and each wrong one is convicted. */
+/**
+ * What every database must show: the right check passes, and each wrong one is detected. Three
+ * results stand for READ COMMITTED / REPEATABLE READ / SERIALIZABLE.
+ *
+ * <pre>
+ * check:
+ *     PostgreSQL                MySQL, MariaDB           H2
+ * the fence's locking read:
+ *     correct                   correct                  correct
+ * one statement with an unlocked subquery:
+ *     broken¹                   broken / waits / waits   broken
+ * a plain SELECT first:
+ *     broken¹                   broken / broken / waits  broken
+ * FOR KEY SHARE (a foreign key):
+ *     broken
+ * the lock inside a savepoint that is rolled back:
+ *     broken                    broken                   broken
+ * a lock on a missing row:
+ *     broken                    broken / waits / waits   broken
+ * claim and first read in one transaction:
+ *     correct / broken / 40001  correct                  correct²
+ * a token in each data row, which fences no insert:
+ *     broken                    broken                   broken
+ *
+ * ¹ SERIALIZABLE prevents it only if every reader is serializable.
+ * ² At READ COMMITTED. It is broken at SERIALIZABLE.
+ * </pre>
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class InterleavingContract {
   static final int READ_COMMITTED = Connection.TRANSACTION_READ_COMMITTED;

@@ -38,6 +38,10 @@ import picocli.CommandLine.Option;
  * {@code slow-disks-election} and {@code unreachable-raft-leader}, work must resume before the
  * healing.
  *
+ * <p>The history is kept after a failure. On an overloaded machine, a run can fail without a
+ * product defect: a fault can lack its evidence, or starved nodes can miss the L-2 bound. The
+ * report then shows how long their threads waited for a CPU.
+ *
  * <p>It needs the Debian packages {@code iproute2 iptables util-linux perl-base}. Some kinds also
  * need {@code gcc libc6-dev}, {@code libnetfilter-queue-dev} or {@code libfaketime}, and the {@code
  * ledger} election needs {@code postgresql}. Whatever lacks its tools is reported and skipped.
