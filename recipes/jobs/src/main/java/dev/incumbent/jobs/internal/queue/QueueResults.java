@@ -1,5 +1,7 @@
 package dev.incumbent.jobs.internal.queue;
 
+import static dev.incumbent.jobs.internal.JobLog.LOG;
+
 import dev.incumbent.coordinators.jdbc.internal.SqlStates;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.FencedDataSource;
@@ -10,6 +12,7 @@ import dev.incumbent.jobs.internal.queue.QueueRow.Claim;
 import dev.incumbent.jobs.internal.queue.QueueRow.RowId;
 import dev.incumbent.jobs.internal.queue.QueueTable.Locked;
 import dev.incumbent.jobs.internal.table.JobTable;
+import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -96,6 +99,7 @@ record QueueResults(QueueDatabase database, FencedDataSource fenced, Leadership 
     Map<RowId, Change> stored = new LinkedHashMap<>();
     Set<RowId> left = new LinkedHashSet<>(ids);
     boolean isAscii = false;
+    boolean hasWarned = false;
     for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
       Exception problem = null;
       try {
@@ -107,6 +111,16 @@ record QueueResults(QueueDatabase database, FencedDataSource fenced, Leadership 
       } catch (SQLException | RuntimeException e) {
         isAscii |= e instanceof SQLException error && SqlStates.isRejectedText(error);
         problem = e;
+        if (pause == MAX_PAUSE_MILLIS && !hasWarned) {
+          hasWarned = true;
+          // The error can quote the row, and so its payload.
+          LOG.log(
+              Level.WARNING,
+              "The result of queued job %s cannot be stored (%s), and this replica keeps trying."
+                  .formatted(
+                      left.iterator().next(),
+                      e instanceof SQLException error ? "SQL state " + error.getSQLState() : e));
+        }
       }
       if (slot.remaining().isZero() || !mayRetry.getAsBoolean()) {
         throw new SQLException("The slot has ended, or the replica is shutting down.", problem);

@@ -100,6 +100,10 @@ final class QueueSlots {
   void release(Tenure ended) {
     tenure.set(null);
     next = 1;
+    if (ended.leadership().remaining().isZero()) {
+      // A fence that rejects the slot may do so again.
+      nextNanos = System.nanoTime() + RETRY.toNanos();
+    }
     ended.done().complete(true);
   }
 

@@ -83,7 +83,9 @@ public record QueueTable(QueueSql sql, Connection connection, String addresses) 
           AND n.aside = -1 AND n.state = 'paused')\
       """;
 
-  private static final String IN_ORDER = " ORDER BY slot, job, due, job_key LIMIT ? {skip}";
+  /** With the limit as a parameter, PostgreSQL would plan each claim again. */
+  private static final String IN_ORDER = " ORDER BY slot, job, due, job_key LIMIT {limit} {skip}";
+
   private static final String TAKE = "SET slot = ?, token = ?, claim = ?, due = NULL, changed_at =";
 
   private static final String NO_FLUSH = "set_config('synchronous_commit', 'off', true)";
@@ -195,13 +197,14 @@ public record QueueTable(QueueSql sql, Connection connection, String addresses) 
     List<@Nullable Object> values = new ArrayList<>(List.of(slot.space().election().value()));
     values.addAll(List.of(slot.token().value(), slot.grant().toString()));
     values.addAll(Arrays.asList(request.job(), upTo, request.job()));
-    values.addAll(List.of(request.after().due(), request.after().key(), request.limit()));
+    values.addAll(List.of(request.after().due(), request.after().key()));
     values.addAll(valuesOf(request.claim()));
     List<Claimed> rows =
         sql.query(
             connection,
             CLAIM_IF_GRANTED
                 .replace("{lock}", lock)
+                .replace("{limit}", "" + request.limit())
                 .replace("{flush}", connection.getAutoCommit() ? NO_FLUSH : "1"),
             it ->
                 new Claimed(
@@ -219,7 +222,13 @@ public record QueueTable(QueueSql sql, Connection connection, String addresses) 
     List<Claimed> rows =
         sql.query(
             connection,
-            "SELECT " + COLUMNS + ", {now}, " + SIBLINGS + " " + DUE + IN_ORDER,
+            "SELECT "
+                + COLUMNS
+                + ", {now}, "
+                + SIBLINGS
+                + " "
+                + DUE
+                + IN_ORDER.replace("{limit}", "" + request.limit()),
             it -> {
               QueueRow row = read(it);
               return new Claimed(
@@ -229,7 +238,7 @@ public record QueueTable(QueueSql sql, Connection connection, String addresses) 
                   it.getBoolean(EXTRA + 1),
                   "");
             },
-            Arrays.asList(request.job(), upTo, request.job(), request.limit()));
+            Arrays.asList(request.job(), upTo, request.job()));
     for (List<RowId> group : groups(rows.stream().map(it -> it.row().id()).toList())) {
       List<Object> values = new ArrayList<>(valuesOf(request.claim()));
       values.addAll(valuesOf(group));

@@ -333,7 +333,9 @@ public final class QueueWorker {
         slots.refresh();
       }
     }
-    watch.recovered();
+    if (own == null || !own.isClaimFailing || survey.toPoll().earliest().isEmpty()) {
+      watch.recovered();
+    }
   }
 
   /** Runs on that slot's leader thread. What it leaves, the next poll finds again. */
@@ -354,6 +356,9 @@ public final class QueueWorker {
     final Tenure tenure;
     final QueueResults results;
     final QueueDispatcher dispatcher;
+
+    /** The last claim has failed, so a poll that succeeds is no recovery. */
+    boolean isClaimFailing;
 
     /** When a claim last showed that the fence has this grant. */
     long grantedNanos = System.nanoTime();
@@ -403,11 +408,13 @@ public final class QueueWorker {
       if (handler != null && shared.tryAcquire(request.get().threads())) {
         int started = 0;
         try {
+          isClaimFailing = true;
           List<Claimed> rows =
               send(
                   request.get(),
                   testing.isPresent() || settings.secondary() ? upTo : null,
                   flushes);
+          isClaimFailing = false;
           Dispatch dispatch = dispatcher.claimed(request.get(), rows, upTo);
           started = dispatch.attempts().size();
           dispatch.attempts().forEach(it -> start(new QueueAttempt(handler, it, this)));

@@ -26,6 +26,10 @@ final class SettingStatements {
   private static final Pattern TOKEN =
       Pattern.compile("(?s)(--[^\\n]*+|/\\*.*?\\*/)|(?:'[^']*+')++|\"[^\"]*+\"|[\\w.$]++|\\S");
 
+  /** Any call but for a switch of the planner, as around each completion of a queued job. */
+  private static final Pattern MAY_CHOOSE_ROWS =
+      Pattern.compile("(?i)set(?:_config(?!\\('enable_\\w+')|\\b)");
+
   private static final Set<String> BUILT_IN =
       Set.of("search_path", "role", "session_authorization");
   private static final Set<String> TRUE = Set.of("true", "t", "on");
@@ -74,7 +78,7 @@ final class SettingStatements {
 
   private static boolean maySet(String sql) {
     if (sql.contains("set_config") || sql.contains("SET_CONFIG")) {
-      return true;
+      return MAY_CHOOSE_ROWS.matcher(sql).find();
     }
     // Splitting is slow, and a final semicolon is common.
     int end = sql.indexOf(';');
