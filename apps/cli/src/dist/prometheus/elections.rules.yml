@@ -69,6 +69,49 @@ groups:
           summary: 'An attempt of job {{ $labels.election }} has run far longer than its recent successes.'
           description: >-
             Compare the attempt with `incumbent jobs history`. If it is stuck, end it with `incumbent jobs cancel`.
+      - record: last:incumbent_queue_problem
+        expr: >-
+          incumbent_queue_problem
+          or (last:incumbent_queue_problem
+            and on (cluster, namespace, job, instance) incumbent_exporter_queue_table_up == 0)
+      - alert: IncumbentQueueOverdue
+        expr: >-
+          last:incumbent_queue_problem{problem="overdue"}
+          unless ignoring (problem) incumbent_queue_due < incumbent_queue_due offset 1m
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'No replica is running the rows of queued job {{ $labels.name }}.'
+          description: >-
+            Start a replica that handles this name. If one is running, its log gives the cause.
+      # A backlog that shrinks is healthy. The count stops at 10,000, so one that gets there before it fires
+      # shows no trend, and has an hour to fall below that.
+      - alert: IncumbentQueueBacklog
+        expr: >-
+          last:incumbent_queue_problem{problem="backlog"}
+          unless ignoring (problem) incumbent_queue_due < incumbent_queue_due offset 5m
+          unless ignoring (problem) (incumbent_queue_due >= 10000 and incumbent_queue_oldest_due_seconds < 3600
+            unless on (cluster, namespace, job, instance, name)
+              ALERTS{alertname="IncumbentQueueBacklog", alertstate="firing"})
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The rows of queued job {{ $labels.name }} wait for long, and their number is not falling.'
+          description: >-
+            Look for slow attempts in the replicas' health details. Without any, add replicas, or raise
+            max-concurrent-runs.
+      - alert: IncumbentQueueFailed
+        expr: last:incumbent_queue_problem{problem="failed"}
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Queued job {{ $labels.name }} has failed rows.'
+          description: >-
+            List them with `incumbent jobs history {{ $labels.name }}`. Fix the cause, and retry them with
+            `incumbent jobs run {{ $labels.name }} --failed`.
       # If long holds are normal for a lock, as with a nightly report, silence this alert by its label election.
       - alert: IncumbentLockLongHold
         expr: last:incumbent_election_problem{problem="long-hold"}
@@ -174,7 +217,9 @@ groups:
           description: >-
             Run `incumbent list`, which prints the cause.
       - alert: IncumbentJobTableUnreadable
-        expr: incumbent_exporter_job_table_up == 0 and incumbent_exporter_coordinator_up == 1
+        expr: >-
+          (incumbent_exporter_job_table_up == 0 or incumbent_exporter_queue_table_up == 0)
+          and incumbent_exporter_coordinator_up == 1
         for: 5m
         labels:
           severity: warning

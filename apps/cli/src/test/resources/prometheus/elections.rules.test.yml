@@ -322,3 +322,56 @@ tests:
         alertname: OutboxNoStandby
         exp_alerts:
           - exp_labels: {namespace: live, election: outbox, severity: warning}
+  - name: a queue alerts for rows that no replica runs, also while it cannot be read, but not for a pause
+    interval: 1m
+    input_series:
+      - {series: 'incumbent_queue_problem{name="orphan",problem="overdue"}', values: 1x5 stale}
+      - {series: 'incumbent_queue_problem{name="orphan",problem="failed"}', values: 1x5 stale}
+      - {series: 'incumbent_queue_due{name="orphan"}', values: 1x5 stale}
+      - {series: 'incumbent_queue_problem{name="fast",problem="overdue"}', values: 1x5 stale}
+      - {series: 'incumbent_queue_due{name="fast"}', values: 900-10x20}
+      - {series: 'incumbent_queue_problem{name="held",problem="paused"}', values: 1x20}
+      - {series: 'incumbent_queue_due{name="held"}', values: 1+100x20}
+      - {series: 'incumbent_exporter_queue_table_up{instance=""}', values: 1x5 0x5 1x9}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: IncumbentQueueOverdue}
+      - eval_time: 10m
+        alertname: IncumbentQueueOverdue
+        exp_alerts:
+          - exp_labels: {name: orphan, problem: overdue, severity: critical}
+            exp_annotations:
+              summary: No replica is running the rows of queued job orphan.
+              description: Start a replica that handles this name. If one is running, its log gives the cause.
+      - eval_time: 10m
+        alertname: IncumbentQueueFailed
+        exp_alerts:
+          - exp_labels: {name: orphan, problem: failed, severity: warning}
+            exp_annotations:
+              summary: Queued job orphan has failed rows.
+              description: >-
+                List them with `incumbent jobs history orphan`. Fix the cause, and retry them with
+                `incumbent jobs run orphan --failed`.
+      - {eval_time: 15m, alertname: IncumbentQueueOverdue}
+      - {eval_time: 15m, alertname: IncumbentQueueBacklog}
+  - name: a growing backlog fires, and a draining burst does not, even above the count's limit
+    interval: 1m
+    input_series:
+      - {series: 'incumbent_queue_problem{name="growing",problem="backlog"}', values: _x5 1x65}
+      - {series: 'incumbent_queue_due{name="growing"}', values: 250+250x39 10000x30}
+      - {series: 'incumbent_queue_oldest_due_seconds{name="growing"}', values: 0+55x70}
+      - {series: 'incumbent_queue_problem{name="burst",problem="backlog"}', values: _x5 1x65}
+      - {series: 'incumbent_queue_due{name="burst"}', values: 10000x30 9800-200x39}
+      - {series: 'incumbent_queue_oldest_due_seconds{name="burst"}', values: 0+60x70}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: IncumbentQueueBacklog}
+      - eval_time: 20m
+        alertname: IncumbentQueueBacklog
+        exp_alerts: &growing
+          - exp_labels: {name: growing, problem: backlog, severity: warning}
+            exp_annotations:
+              summary: The rows of queued job growing wait for long, and their number is not falling.
+              description: >-
+                Look for slow attempts in the replicas' health details. Without any, add replicas, or raise
+                max-concurrent-runs.
+      - {eval_time: 50m, alertname: IncumbentQueueBacklog, exp_alerts: *growing}
+      - {eval_time: 70m, alertname: IncumbentQueueBacklog, exp_alerts: *growing}

@@ -75,6 +75,8 @@ class JsonApiTest {
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+  private static final String QUEUE_URL = "jdbc:h2:mem:json-api-queue;DB_CLOSE_DELAY=-1";
+
   private static final String[] RUN_ROUTES = {"/health", "/ready", "/leader", "/metrics"};
 
   /** Every key that the file may have. */
@@ -139,6 +141,7 @@ class JsonApiTest {
     keepAndMove();
     manageCertificates();
     controlJobs();
+    controlQueue();
     inspectLocks();
     printed.put("dev", await(dev));
     List<String> variables = variables(await(run));
@@ -177,6 +180,17 @@ class JsonApiTest {
         api -> {
           served.add("routes of incumbent exporter", api.routes("/health", "/ready", "/metrics"));
           served.add("metrics of incumbent exporter", api.metrics());
+        });
+    whileServing(
+        "exporter",
+        "--url=" + QUEUE_URL,
+        api -> {
+          while (!api.metrics().contains("incumbent_queue_problem")) {
+            TimeUnit.MILLISECONDS.sleep(50);
+          }
+          served.add(
+              "metrics of incumbent exporter with a queue",
+              api.metrics().stream().filter(it -> it.contains("_queue_")).toList());
         });
     whileServing(
         "agent", "--ttl=1m", api -> served.add("metrics of incumbent agent", api.metrics()));
@@ -289,6 +303,27 @@ class JsonApiTest {
     for (String command : List.of("history", "skip", "pause", "resume", "remove")) {
       answer("jobs " + command, "yearly", url);
     }
+  }
+
+  /** Leaves a failed and a waiting row for the exporter. */
+  private void controlQueue() throws Exception {
+    JdbcDataSource database = new JdbcDataSource();
+    database.setUrl(QUEUE_URL);
+    String url = "--url=" + QUEUE_URL;
+    try (Incumbent incumbent = Incumbent.connect(database);
+        Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(database)).build()) {
+      jobs.handle(
+          JobDefinition.onRequest("pay").maxAttempts(1),
+          _ -> {
+            throw new IllegalStateException("declined");
+          });
+      List.of("a", "b", "c").forEach(key -> jobs.queue().enqueueOrReplace("pay", key));
+      await("\"failed\":3", "jobs list", url);
+    }
+    answer("jobs history", "pay", url);
+    answer("jobs run", "pay", "--key=a", url);
+    answer("jobs cancel", "pay", "--key=b", url);
+    answer("jobs list", url);
   }
 
   private void startServer() throws Exception {

@@ -70,6 +70,7 @@ class MicrometerApiTest {
         JobMetrics metrics = new JobMetrics(jobs)) {
       metrics.bindTo(registry);
       jobs.schedule(JobDefinition.onRequest("invoices"), _ -> {});
+      jobs.handle(JobDefinition.onRequest("receipts"), _ -> {});
     }
   }
 

@@ -83,6 +83,11 @@ public record ElectionKind(String name, boolean isLock) {
     return match().filter(it -> it.group(2).equals(MEMBER)).isPresent();
   }
 
+  /** Whether the name is that of a queue's slot. A shard group could have the same name. */
+  public boolean isQueueSlot() {
+    return isSlot() && findShardGroup().filter(it -> ("/" + it).endsWith("/" + QUEUE)).isPresent();
+  }
+
   /**
    * Whether a store expects each leadership to last for one call or run. That includes every name
    * below {@code job/}, as in the records that earlier releases write.

@@ -5,6 +5,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.jobs.internal.queue.QueueDatabase;
+import dev.incumbent.jobs.internal.queue.QueueInspection;
 import dev.incumbent.jobs.internal.queue.QueueNames;
 import dev.incumbent.jobs.internal.queue.QueueSql;
 import dev.incumbent.jobs.internal.schedule.JobOptions;
@@ -13,6 +14,7 @@ import dev.incumbent.jobs.internal.table.JobTableAccess;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Reads and controls the queued jobs in a database, as {@link JobStore} does scheduled ones. It
@@ -37,13 +39,31 @@ public final class QueueStore {
   /** Every name that has a row or was handled, by name. Empty if the table does not exist. */
   public List<QueueInfo> list() {
     try {
-      return database.onNames(QueueNames::list);
+      return database.onNames(it -> inspect(it).exists() ? it.list() : List.of());
     } catch (SQLException e) {
       if (JobTableAccess.isMissing(e)) {
         return List.of();
       }
       throw JobTableAccess.failure(FailureCode.UNAVAILABLE, "The queue cannot be read", e);
     }
+  }
+
+  /**
+   * For {@code incumbent doctor}: the table's missing indexes, and the statements that this user
+   * cannot run. Empty if the table does not exist.
+   */
+  @ApiStatus.Internal
+  public Optional<List<String>> check() {
+    try {
+      return database.onNames(
+          it -> inspect(it).exists() ? Optional.of(inspect(it).findFaults()) : Optional.empty());
+    } catch (SQLException e) {
+      throw JobTableAccess.failure(FailureCode.UNAVAILABLE, "The queue cannot be read", e);
+    }
+  }
+
+  private static QueueInspection inspect(QueueNames names) {
+    return new QueueInspection(names.sql(), names.connection());
   }
 
   /** One name. */

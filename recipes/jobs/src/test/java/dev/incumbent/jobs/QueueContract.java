@@ -106,6 +106,18 @@ abstract class QueueContract extends JobsFixture {
   }
 
   @Test
+  void theToolsFindTheTableOnlyOnceItExists() throws Exception {
+    QueueStore store = JobStore.of(database()).queue();
+    assertThat(store.check()).isEmpty();
+    assertThat(store.list()).isEmpty();
+
+    JobQueue.of(database()).enqueue("pay");
+
+    assertThat(store.check()).contains(List.of());
+    assertThat(store.list()).hasSize(1);
+  }
+
+  @Test
   void q1_refusesACallThatWouldMissTheThreadsOpenTransaction() throws Exception {
     FencedDataSource database = database();
     JobQueue queue = JobQueue.of(database);

@@ -4,13 +4,14 @@ import com.google.gson.JsonObject;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.fence.FenceMigration;
 import dev.incumbent.spi.Coordinators;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code schema}: prints the SQL that prepares a database for elections or fences. */
+/** {@code schema}: prints the SQL that prepares a database for elections, fences or the queue. */
 @Command(
     name = "schema",
     description = {
@@ -31,6 +32,9 @@ public final class SchemaCommand implements Runnable {
   @Option(names = "--fence", description = "Print the SQL for the fence's table instead.")
   private boolean fence;
 
+  @Option(names = "--queue", description = "Print the SQL for the table of queued jobs instead.")
+  private boolean queue;
+
   private final GlobalOptions options;
 
   public SchemaCommand(GlobalOptions options) {
@@ -41,7 +45,13 @@ public final class SchemaCommand implements Runnable {
   public void run() {
     String target = uri == null ? options.coordinatorUri() : uri;
     List<String> statements =
-        fence ? FenceMigration.statements(target) : Coordinators.schema(target);
+        new ArrayList<>(fence || queue ? List.of() : Coordinators.schema(target));
+    if (fence) {
+      statements.addAll(FenceMigration.statements("fence", target));
+    }
+    if (queue) {
+      statements.addAll(FenceMigration.statements("queue", target));
+    }
     if (statements.isEmpty()) {
       options.output().note("this coordinator requires no schema");
     }

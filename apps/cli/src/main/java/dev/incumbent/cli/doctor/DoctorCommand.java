@@ -7,6 +7,7 @@ import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.doctor.Finding.Check;
 import dev.incumbent.cli.doctor.Finding.Grade;
+import dev.incumbent.cli.jobs.JobDatabase;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.output.Output;
@@ -14,6 +15,7 @@ import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
@@ -34,6 +36,7 @@ import picocli.CommandLine.Option;
     description = {
       "Checks whether the coordinator and this host can hold elections.",
       "It briefly leads the election 'incumbent-doctor', and changes no other.",
+      "It also checks the table of queued jobs, if the database of --url has one.",
       "--timeout defaults to 10s."
           + " A check fails if it takes longer than that plus two TTLs plus one minute."
           + " It waits out a rate limit, and repeats a rejected write for up to --timeout.",
@@ -56,20 +59,27 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Mixin private final FenceChecks fence = new FenceChecks();
 
+  @Mixin private final JobDatabase database;
+
   private final GlobalOptions options;
 
   public DoctorCommand(GlobalOptions options) {
     this.options = options;
+    this.database = new JobDatabase(options);
   }
 
   @Override
   public Integer call() throws InterruptedException {
     TimingChecks timing = new TimingChecks(LeaseTimings.ofTtl(ttl));
+    boolean namesDatabase = database.source().filter(it -> !it.isDefault()).isPresent();
     Duration limit = timeout().plus(ttl.multipliedBy(2)).plus(GRACE);
     Map<Check, Finding> findings = within(limit, found -> check(timing, found));
     boolean isReadable =
         findings.containsKey(Check.READ) && findings.get(Check.READ).grade() == Grade.OK;
     fence.run(options, isReadable, timeout()).forEach(it -> findings.put(it.check(), it));
+    if (namesDatabase || isReadable) {
+      checkQueue(namesDatabase).ifPresent(it -> findings.put(it.check(), it));
+    }
     for (Check check : Check.values()) {
       if (!check.isOptional() || findings.containsKey(check)) {
         print(findings.getOrDefault(check, new Finding(check, Grade.SKIP, "not checked", "")));
@@ -77,6 +87,25 @@ public final class DoctorCommand implements Callable<Integer> {
     }
     boolean failed = findings.values().stream().anyMatch(it -> it.grade() == Grade.FAIL);
     return failed ? ExitCode.NO : ExitCode.DONE;
+  }
+
+  private Optional<Finding> checkQueue(boolean namesDatabase) {
+    String remedy =
+        "Create the indexes that 'incumbent schema --queue' prints, and grant the application's user SELECT, INSERT, UPDATE and DELETE on the table.";
+    try {
+      return database
+          .checkQueue()
+          .map(faults ->
+              faults.isEmpty()
+                  ? Finding.ok(
+                      Check.QUEUE, "incumbent_queue has its indexes, and this user may write it")
+                  : Finding.warn(
+                      Check.QUEUE, "incumbent_queue: " + String.join("; ", faults), remedy));
+    } catch (CompletionException | IllegalArgumentException e) {
+      // The other checks report on the coordinator's database.
+      String cause = String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage());
+      return Optional.of(Finding.fail(Check.QUEUE, cause, "")).filter(_ -> namesDatabase);
+    }
   }
 
   /** Checks that report their findings as they go. */

@@ -30,11 +30,13 @@ record Finding(Check check, Grade grade, String detail, String remedy) {
     PROTECTION,
     /** Printed only if the fence's database is behind Pgpool-II. */
     PGPOOL,
+    /** Printed only if the database has the table of queued jobs. */
+    QUEUE,
     /** Printed only if {@code --fence} is a Kafka fence. */
     REPLICAS;
 
     boolean isOptional() {
-      return Set.of(FENCE, ATOMICITY, SNAPSHOT, PROTECTION, PGPOOL, REPLICAS).contains(this);
+      return Set.of(FENCE, ATOMICITY, SNAPSHOT, PROTECTION, PGPOOL, QUEUE, REPLICAS).contains(this);
     }
   }
 

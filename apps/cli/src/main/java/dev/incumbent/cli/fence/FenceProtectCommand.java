@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,6 +65,13 @@ public final class FenceProtectCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description = "Permit the runs of this scheduled job of an application. Repeatable.")
   private List<String> jobs = List.of();
+
+  @Option(
+      names = "--queue",
+      paramLabel = "APPLICATION",
+      description =
+          "Permit the handlers of this application's queued jobs. Give '' if it has no name. Repeatable.")
+  private List<String> queues = List.of();
 
   @Option(
       names = "--shards",
@@ -127,8 +135,10 @@ public final class FenceProtectCommand implements Callable<Integer> {
         missing.add(NO_SCOPE.formatted(scope) + FOR_RUN + command);
       }
     }
-    for (String job : jobs) {
-      ElectionName election = new ElectionName(ElectionKind.JOB_PREFIX + job).composed();
+    Stream<String> firstSlots = queues.stream().map(it -> ElectionKind.queueSlotPrefix(it) + 1);
+    for (String name :
+        Stream.concat(jobs.stream().map(ElectionKind.JOB_PREFIX::concat), firstSlots).toList()) {
+      ElectionName election = new ElectionName(name).composed();
       if (!hasFence(location, election.value(), election)) {
         missing.add(NO_SCOPE.formatted(election.value()));
       }
@@ -159,6 +169,9 @@ public final class FenceProtectCommand implements Callable<Integer> {
     for (String job : jobs) {
       protection = protection.job(job);
     }
+    for (String application : queues) {
+      protection = protection.queue(application);
+    }
     for (String group : groups) {
       protection = protection.shards(group);
     }
@@ -167,7 +180,7 @@ public final class FenceProtectCommand implements Callable<Integer> {
     }
     if (protection.scopes().isEmpty()) {
       throw CommandFailedException.badInput(
-          "no writer is permitted: add --election, --job, --shards or --locks");
+          "no writer is permitted: add --election, --job, --queue, --shards or --locks");
     }
     return operations.isEmpty()
         ? protection

@@ -144,7 +144,7 @@ public final class ProtectedTables {
     return "only the leader of %s can %s"
         .formatted(
             table.scopes().stream()
-                .map(it -> "'" + it.replaceFirst("/(shard|lock)/\\z", "$0N") + "'")
+                .map(it -> "'" + it.replaceFirst("(/shard|/lock|queue/member)/\\z", "$0N") + "'")
                 .collect(Collectors.joining(" or ")),
             String.join(", ", operations(table)));
   }

@@ -11,7 +11,9 @@ import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobStore;
+import dev.incumbent.jobs.QueueInfo;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.HealthReport;
 import dev.incumbent.monitor.read.JobSource;
@@ -23,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -175,6 +178,60 @@ public final class JobDatabase {
           .map(_ -> "job '" + job + "' is still paused" + remedy);
     } catch (CompletionException e) {
       return Optional.of(unknown + (isMissing(e) ? " with --url" : ""));
+    }
+  }
+
+  /** The queue's faults; empty if there is no database, or it has no queue. */
+  public Optional<List<String>> checkQueue() {
+    return source().flatMap(_ -> read(it -> it.queue().check()));
+  }
+
+  /** A name is both after a scheduled job has become a queued one, until the old is removed. */
+  record JobKinds(boolean isScheduled, boolean isQueued) {}
+
+  /** Fails if the name is neither. */
+  JobKinds kindsOf(String job) {
+    try {
+      JobInfo _ = read(store -> store.get(job));
+    } catch (CompletionException e) {
+      List<QueueInfo> queues = isMissing(e) ? read(it -> it.queue().list()) : List.of();
+      if (queues.stream().anyMatch(it -> it.name().equals(job))) {
+        return new JobKinds(false, true);
+      }
+      String message = "There is no job '" + job + "'. 'incumbent jobs list' prints the names.";
+      throw queues.isEmpty()
+          ? e
+          : new CompletionException(Failure.of(FailureCode.NOT_FOUND, message).toException());
+    }
+    return new JobKinds(true, queues().stream().anyMatch(it -> it.name().equals(job)));
+  }
+
+  record AllJobs(List<JobInfo> scheduled, List<QueueInfo> queued) {}
+
+  /** Fails if the job table is missing, unless there are queued jobs. */
+  AllJobs all() {
+    try {
+      return new AllJobs(read(JobStore::list), queues());
+    } catch (CompletionException e) {
+      List<QueueInfo> queued = isMissing(e) ? read(it -> it.queue().list()) : List.of();
+      if (queued.isEmpty()) {
+        throw e;
+      }
+      return new AllJobs(List.of(), queued);
+    }
+  }
+
+  /** A queue that cannot be read must not block the commands for scheduled jobs. */
+  List<QueueInfo> queues() {
+    try {
+      return read(it -> it.queue().list());
+    } catch (CompletionException e) {
+      options
+          .output()
+          .warn(
+              "queued jobs are left out: "
+                  + Objects.requireNonNullElse(e.getCause(), e).getMessage());
+      return List.of();
     }
   }
 

@@ -5,13 +5,14 @@ import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
+import dev.incumbent.cli.jobs.JobDatabase.JobKinds;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.jobs.JobInfo;
-import dev.incumbent.jobs.JobStore;
+import dev.incumbent.jobs.QueueInfo;
 import dev.incumbent.jobs.RunQueries;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,7 +43,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "jobs",
     description = {
-      "Inspects and controls the scheduled jobs in an application's database.",
+      "Inspects and controls the scheduled and queued jobs in an application's database.",
       "'list' also shows the scheduled commands of 'incumbent run'.",
       "Exits with 1 if the job or its table does not exist, and with 3 if the database"
           + " is unreachable or rejects the user."
@@ -120,6 +122,22 @@ public final class JobsCommand {
       super(options);
     }
 
+    final QueuedRows rows() {
+      return new QueuedRows(database, job, options.output());
+    }
+
+    /** Fails if there is no such job, and with the remedy if it is a queued one. */
+    final JobInfo requireScheduled(String remedy) {
+      try {
+        return database.read(store -> store.get(job));
+      } catch (CompletionException e) {
+        if (JobDatabase.isMissing(e) && database.kindsOf(job).isQueued()) {
+          throw CommandFailedException.badInput("'" + job + "' is a queued job: " + remedy);
+        }
+        throw e;
+      }
+    }
+
     final ElectionName election() {
       return new ElectionName(ElectionKind.JOB_PREFIX + job);
     }
@@ -131,7 +149,9 @@ public final class JobsCommand {
   }
 
   /** {@code jobs history}. */
-  @Command(name = "history", description = "Lists a job's runs, newest first.")
+  @Command(
+      name = "history",
+      description = "Lists a job's runs, newest first, or a queued job's failed rows.")
   public static final class ShowHistory extends JobsSubcommand implements Runnable {
     private static final int MAX_LIMIT = 100_000;
 
@@ -167,6 +187,17 @@ public final class JobsCommand {
         throw new IllegalArgumentException(
             "--limit '" + limit + "' is out of range: allowed 1 to " + MAX_LIMIT);
       }
+      if (since != null) {
+        JobInfo _ = requireScheduled("its rows have no numbers, so leave out --since");
+      } else {
+        JobKinds kinds = database.kindsOf(job);
+        if (kinds.isQueued()) {
+          rows().printFailed(limit);
+        }
+        if (!kinds.isScheduled()) {
+          return;
+        }
+      }
       Output output = options.output();
       List<RunRecord> runs =
           database.read(store -> new RunQueries(store).since(job, oldest, limit));
@@ -189,13 +220,30 @@ public final class JobsCommand {
         "Its replica interrupts it at the next poll. Later scheduled runs are not affected."
       })
   public static final class CancelJob extends JobsSubcommand implements Runnable {
+    @Option(
+        names = "--key",
+        paramLabel = "KEY",
+        description =
+            "Delete this key's run or schedule from a queued job. The failed rows of its earlier runs stay.")
+    private @Nullable String key;
+
+    @Option(names = "--failed", description = "With --key, delete only the key's failed rows.")
+    private boolean failed;
+
     public CancelJob(GlobalOptions options) {
       super(options);
     }
 
     @Override
     public void run() {
-      JobInfo before = database.read(store -> store.get(job));
+      if (key != null) {
+        rows().cancel(key, failed);
+        return;
+      }
+      if (failed) {
+        throw CommandFailedException.badInput("--failed needs the key of the rows: add --key=KEY");
+      }
+      JobInfo before = requireScheduled("name the row with --key=KEY");
       boolean changed = database.write(store -> store.cancel(job));
       String run =
           before
@@ -223,7 +271,7 @@ public final class JobsCommand {
 
     @Override
     public void run() {
-      JobInfo _ = database.read(store -> store.get(job));
+      JobInfo _ = requireScheduled("pause it, or cancel a key");
       Instant skipped =
           database
               .write(store -> store.skipNext(job))
@@ -274,8 +322,10 @@ public final class JobsCommand {
       if (job == null) {
         pauseAll();
       } else {
-        JobInfo _ = database.read(store -> store.get(job));
-        printPaused(job, true, database.write(it -> it.pause(job)));
+        JobKinds kinds = database.kindsOf(job);
+        boolean changed = kinds.isScheduled() && database.write(it -> it.pause(job));
+        changed |= kinds.isQueued() && database.write(it -> it.queue().pause(job));
+        printPaused(job, true, changed);
       }
     }
 
@@ -283,14 +333,20 @@ public final class JobsCommand {
      * Prints the command also after a failure. It then includes the job whose outcome is unknown.
      */
     private void pauseAll() {
-      List<JobInfo> jobs = database.read(JobStore::list);
+      JobDatabase.AllJobs jobs = database.all();
       List<String> paused = new ArrayList<>();
       try {
-        for (JobInfo job : jobs) {
-          paused.add(job.name());
-          if (!pause(job)) {
-            paused.remove(job.name());
-          }
+        for (JobInfo job : jobs.scheduled()) {
+          pause(
+              job.name(),
+              paused,
+              () -> !job.paused() && database.write(it -> it.pause(job.name())));
+        }
+        for (QueueInfo job : jobs.queued()) {
+          pause(
+              job.name(),
+              paused,
+              () -> !job.paused() && database.write(it -> it.queue().pause(job.name())));
         }
       } catch (CompletionException e) {
         options
@@ -305,16 +361,19 @@ public final class JobsCommand {
       }
     }
 
-    private boolean pause(JobInfo job) {
+    private void pause(String job, List<String> paused, BooleanSupplier write) {
+      paused.add(job);
+      boolean changed = false;
       try {
-        boolean changed = !job.paused() && database.write(store -> store.pause(job.name()));
-        printPaused(job.name(), true, changed);
-        return changed;
+        changed = write.getAsBoolean();
+        printPaused(job, true, changed);
       } catch (CompletionException e) {
         if (!JobDatabase.isMissing(e)) {
           throw e;
         }
-        return false;
+      }
+      if (!changed) {
+        paused.removeLast();
       }
     }
 
@@ -364,15 +423,24 @@ public final class JobsCommand {
     public void run() {
       Output output = options.output();
       List<ElectionName> resumed = new ArrayList<>();
+      List<String> refused = new ArrayList<>();
       Optional<CompletionException> missing = Optional.empty();
       for (String name : Stream.concat(Stream.of(job), more.stream()).toList()) {
         try {
-          JobInfo _ = database.read(store -> store.get(name));
+          JobKinds kinds = database.kindsOf(name);
           boolean changed =
-              database.write(
-                  store -> noCatchUp ? store.resumeWithoutCatchUp(name) : store.resume(name));
+              kinds.isScheduled()
+                  && database.write(
+                      store -> noCatchUp ? store.resumeWithoutCatchUp(name) : store.resume(name));
+          if (kinds.isQueued() && noCatchUp) {
+            refused.add(name);
+            continue;
+          }
+          changed |= kinds.isQueued() && database.write(it -> it.queue().resume(name));
           printPaused(name, false, changed);
-          resumed.add(new ElectionName(ElectionKind.JOB_PREFIX + name));
+          if (kinds.isScheduled()) {
+            resumed.add(new ElectionName(ElectionKind.JOB_PREFIX + name));
+          }
         } catch (CompletionException e) {
           if (!JobDatabase.isMissing(e)) {
             throw e;
@@ -383,6 +451,11 @@ public final class JobsCommand {
       }
       if (!resumed.isEmpty() && options.namesCoordinator()) {
         warnOfPaused(resumed, output);
+      }
+      if (!refused.isEmpty()) {
+        throw CommandFailedException.badInput(
+            "--no-catch-up does not drop queued rows, so these stay paused: %s. Resume them without it"
+                .formatted(String.join(" ", refused)));
       }
       if (missing.isPresent()) {
         throw missing.get();
@@ -405,6 +478,7 @@ public final class JobsCommand {
       name = "remove",
       description = {
         "Deletes a retired job and its history. A replica that has it adds it again.",
+        "A queued job must have no rows.",
         "Monitoring lists its election until you also run: incumbent delete-election job/NAME"
       })
   public static final class RemoveJob extends JobsSubcommand implements Runnable {
@@ -414,12 +488,16 @@ public final class JobsCommand {
 
     @Override
     public void run() {
-      JobInfo _ = database.read(store -> store.get(job));
+      boolean isScheduled = database.kindsOf(job).isScheduled();
       JsonObject object = new JsonObject();
       object.addProperty("job", job);
       boolean removed =
           database.write(store -> {
-            store.remove(job);
+            if (isScheduled) {
+              store.remove(job);
+            } else {
+              store.queue().remove(job);
+            }
             return true;
           });
       object.addProperty("removed", removed);

@@ -1,14 +1,18 @@
 package dev.incumbent.cli.jobs;
 
 import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.cli.jobs.JobDatabase.AllJobs;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.jobs.JobInfo;
-import dev.incumbent.jobs.JobStore;
+import dev.incumbent.jobs.QueueInfo;
 import dev.incumbent.monitor.format.JobTableOutput;
+import dev.incumbent.monitor.format.QueueOutput;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.HealthReport;
+import dev.incumbent.monitor.health.QueueHealth.QueueProblem;
+import dev.incumbent.monitor.health.QueueHealth.QueueReads;
 import dev.incumbent.monitor.health.TimedRead;
 import dev.incumbent.monitor.read.ElectionMonitor;
 import dev.incumbent.monitor.read.JobSource;
@@ -20,7 +24,10 @@ import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code jobs list}: the jobs of the job table, and those that their elections record. */
+/**
+ * {@code jobs list}: the jobs of the job table and the queue, and those that their elections
+ * record.
+ */
 @Command(
     name = "list",
     description = "Lists the jobs of applications and of 'incumbent run', with their status.")
@@ -38,10 +45,10 @@ public final class ListJobsCommand implements Runnable {
   public void run() {
     Output output = options.output();
     Optional<JobSource> source = database.source();
-    List<JobInfo> rows = List.of();
+    AllJobs rows = new AllJobs(List.of(), List.of());
     Optional<CompletionException> noTable = Optional.empty();
     try {
-      rows = source.isPresent() ? database.read(JobStore::list) : rows;
+      rows = source.isPresent() ? database.all() : rows;
     } catch (CompletionException e) {
       if (!source.orElseThrow().isDefault() || !JobDatabase.isMissing(e)) {
         throw e;
@@ -50,7 +57,7 @@ public final class ListJobsCommand implements Runnable {
     }
     Instant now = Instant.now();
     List<Elections.Listed> elections = elections(source.isEmpty());
-    TimedRead<JobInfo> table = new TimedRead<>(rows, now, System.nanoTime());
+    TimedRead<JobInfo> table = new TimedRead<>(rows.scheduled(), now, System.nanoTime());
     List<ElectionHealth> all = HealthReport.of(elections, now).withTable(Optional.of(table), "");
     List<ElectionHealth> jobs = all.stream().filter(it -> it.job().isPresent()).toList();
     if (jobs.isEmpty() && noTable.isPresent()) {
@@ -58,9 +65,19 @@ public final class ListJobsCommand implements Runnable {
     }
     jobs.forEach(
         job -> output.answer(() -> JobTableOutput.line(job), () -> JobTableOutput.json(job, now)));
-    if (source.isEmpty() && all.stream().anyMatch(ElectionHealth::hasUnknownRuns)) {
+    QueueReads queues = QueueReads.NONE.next(rows.queued());
+    if (queues.judge(all, "").stream()
+        .anyMatch(it -> it.problems().contains(QueueProblem.OVERDUE))) {
+      List<QueueInfo> again = database.queues();
+      queues = again.isEmpty() ? queues : queues.next(again);
+    }
+    queues
+        .judge(all, "")
+        .forEach(it -> output.answer(() -> QueueOutput.line(it), () -> QueueOutput.json(it)));
+    if (queues.missesQueue(all)
+        || (source.isEmpty() && all.stream().anyMatch(ElectionHealth::hasUnknownRuns))) {
       output.warn("an application's jobs are not listed. Name its database with --url");
-    } else if (jobs.isEmpty()) {
+    } else if (jobs.isEmpty() && rows.queued().isEmpty()) {
       output.aside("there are no jobs");
     }
   }

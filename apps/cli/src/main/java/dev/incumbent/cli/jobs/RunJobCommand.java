@@ -26,7 +26,8 @@ import picocli.CommandLine.Option;
     name = "run",
     description = {
       "Requests one extra run of a job, and waits until a replica starts it.",
-      "Exits with 1 if none does in time. The request then stays queued."
+      "Exits with 1 if none does in time. The request then stays queued.",
+      "For a queued job, it makes rows due, and does not wait."
     })
 public final class RunJobCommand extends JobsCommand.JobsSubcommand implements Callable<Integer> {
   private static final long POLL_MILLIS = 250;
@@ -52,14 +53,35 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
       })
   private @Nullable String scheduledFor;
 
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      description =
+          "Retry this key's failed rows of a queued job, and make its waiting row due. Exits with 1 if it has neither.")
+  private @Nullable String key;
+
+  @Option(names = "--failed", description = "Retry all failed and unknown rows of a queued job.")
+  private boolean failed;
+
   public RunJobCommand(GlobalOptions options) {
     super(options);
   }
 
   @Override
   public Integer call() throws InterruptedException {
+    if (key == null && !failed) {
+      return requestRun();
+    }
+    if (scheduledFor != null || (key != null && failed)) {
+      throw CommandFailedException.badInput("give only one of --key, --failed and --for");
+    }
+    rows().run(Optional.ofNullable(key));
+    return ExitCode.DONE;
+  }
+
+  private int requestRun() throws InterruptedException {
     Optional<Instant> instant = Optional.ofNullable(scheduledFor).map(JobArguments::parseInstant);
-    JobInfo before = database.read(store -> store.get(job));
+    JobInfo before = requireScheduled("name its rows with --key=KEY or --failed");
     long known = before.lastRun().map(RunRecord::number).orElse(0L);
     if (instant.isPresent() && before.runRequested()) {
       options.output().aside("a run is already requested, possibly for this instant");

@@ -279,6 +279,25 @@ class AlertRulesTest {
 
   @Test
   @Order(3)
+  void aQueuedRowFailsOrWaits() throws Exception {
+    CountDownLatch ends = new CountDownLatch(1);
+    fires(
+        () -> {
+          jobs.handle(JobDefinition.onRequest("pay").maxAttempts(1), _ -> fail());
+          jobs.queue().enqueue("pay");
+          Await.until(() -> jobs.store().queue().get("pay").failed() == 1);
+          jobs.handle(JobDefinition.onRequest("slow"), _ -> ends.await());
+          List.of("orphan", "slow", "slow").forEach(jobs.queue()::enqueue);
+          execute("UPDATE incumbent_queue SET due = due - 86400000");
+        },
+        "QueueFailed name='pay'",
+        "QueueOverdue name='orphan'",
+        "QueueBacklog name='slow'");
+    ends.countDown();
+  }
+
+  @Test
+  @Order(3)
   void aJobHasAnUnknownTimeZone() throws Exception {
     jobs.schedule(JobDefinition.of("abroad", "0 4 29 2 *", ZoneOffset.UTC), _ -> {});
     jobs.unschedule("abroad");

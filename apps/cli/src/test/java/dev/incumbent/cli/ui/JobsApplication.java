@@ -22,12 +22,17 @@ final class JobsApplication implements AutoCloseable {
   final Jobs jobs;
 
   JobsApplication(String coordinator, String url) {
+    this(coordinator, url, false);
+  }
+
+  /** With {@code startsByItself}, it also runs schedules and queued rows. */
+  JobsApplication(String coordinator, String url, boolean startsByItself) {
     database = new DriverDataSource(url, "", "");
     incumbent = Incumbent.connect(coordinator);
     jobs =
         Jobs.builder(incumbent, FencedDataSource.of(database))
             .candidate("replica")
-            .cronEnabled(false)
+            .cronEnabled(startsByItself)
             .pollInterval(Duration.ofMillis(100))
             .build();
   }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * Something that needs an operator's attention.
  *
- * @param subject the name of an election, or the address of a node
+ * @param subject the name of an election or a queued job, or the address of a node
  * @param dueAt since when a run is due; the page shows it in the reader's time zone
  * @param cause see {@code RecentError.cause}; empty if no error explains it
  */
@@ -66,15 +66,19 @@ record Concern(
     NO_LEADER("No leader", true),
     NO_OWNER("No owner", true),
     OVERDUE("Overdue", true),
+    QUEUE_OVERDUE("Overdue", true),
     UNREADABLE("Unreadable schedule", true),
     UNREADABLE_ENTRY("Unreadable entry", true),
     FAILED("Failed", false),
+    QUEUE_BACKLOG("Backlog", false),
+    QUEUE_FAILED("Failed rows", false),
     FAILING("Failing", false),
     FLAPPING("Flapping", false),
     RETRYING("Retrying", false),
     SLOW("Slow", false),
     LONG_HOLD("Long hold", false),
     PAUSED("Paused", false),
+    QUEUE_PAUSED("Paused", false),
     SECURITY("Security", false),
     MEMBERSHIP("Membership", false),
     NO_STANDBY("No standby", false);

@@ -59,6 +59,7 @@ public final class Dashboard implements AutoCloseable {
           "elections.js",
           "election.js",
           "jobs.js",
+          "queues.js",
           "failures.js",
           "shards.js",
           "locks.js",
@@ -163,11 +164,18 @@ public final class Dashboard implements AutoCloseable {
         "/data/election",
         data((views, query) ->
             views.election(query.getOrDefault("name", ""), jobViews::addHistory)));
-    pages.put("/data/jobs", data((views, query) -> views.jobs(query, jobViews::addRuns)));
+    pages.put(
+        "/data/jobs",
+        withQueues(
+            (views, queues, query) -> queues.addTo(views.jobs(query, jobViews::addRuns), query)));
+    pages.put(
+        "/data/queue",
+        withQueues((_, queues, query) -> queues.page(query.getOrDefault("name", ""))));
     pages.put(
         "/data/failures",
-        data((views, query) ->
-            new FailureViews(jobViews, views.all(), query).page(settings.prefix())));
+        withQueues((views, queues, query) ->
+            queues.addTo(
+                new FailureViews(jobViews, views.all(), query).page(settings.prefix()), query)));
     pages.put("/data/group", data((views, query) -> views.group(query.getOrDefault("name", ""))));
     pages.put("/data/nodes", data((views, _) -> views.nodes(this::redact)));
     return pages;
@@ -184,6 +192,14 @@ public final class Dashboard implements AutoCloseable {
   }
 
   private HttpPage.Route data(BiFunction<DashboardViews, Map<String, String>, JsonObject> view) {
+    return withQueues((views, _, query) -> view.apply(views, query));
+  }
+
+  private interface PageData {
+    JsonObject of(DashboardViews views, QueueViews queues, Map<String, String> query);
+  }
+
+  private HttpPage.Route withQueues(PageData view) {
     return query -> {
       // Read the state first, so that it never marks older data as live.
       JsonObject status = state();
@@ -200,12 +216,17 @@ public final class Dashboard implements AutoCloseable {
               reports.map(TimedRead::values).orElse(List.of()),
               at);
       unreadable.forEach((name, cause) -> views.addUnreadable(name, redact(cause)));
+      QueueViews queues =
+          new QueueViews(
+              overview.queues().judge(views.all(), settings.prefix()), jobs, this::redact);
+      queues.queues().forEach(it -> views.addQueue(queues.concerns(it)));
+      status.add("queues", queues.status(overview, views.all()));
       status.add("jobs", jobViews.status(overview));
       status.addProperty("readAtMillis", read.map(it -> it.at().toEpochMilli()).orElse(null));
       status.addProperty("ageMillis", read.map(TimedRead::ageMillis).orElse(null));
       status.addProperty("nodesAgeMillis", reports.map(TimedRead::ageMillis).orElse(null));
       status.add("counts", views.counts());
-      JsonObject reply = view.apply(views, query);
+      JsonObject reply = view.of(views, queues, query);
       reply.add("status", status);
       return HttpPage.of("application/json", reply.toString());
     };

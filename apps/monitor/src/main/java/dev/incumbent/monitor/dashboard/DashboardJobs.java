@@ -1,5 +1,6 @@
 package dev.incumbent.monitor.dashboard;
 
+import dev.incumbent.jobs.QueuedRun;
 import dev.incumbent.jobs.RunQueries;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.monitor.dashboard.DemandCache.Answer;
@@ -22,6 +23,7 @@ import java.util.Optional;
 final class DashboardJobs implements AutoCloseable {
   static final int MAX_RUNS = 20;
   static final int MAX_FAILURES = 1_000;
+  private static final int MAX_FAILED_ROWS = 50;
 
   /** The runs that a view needs. */
   sealed interface Selection {}
@@ -42,6 +44,7 @@ final class DashboardJobs implements AutoCloseable {
   private final JobMonitor monitor;
   private final DemandPoller jobPoller;
   private final DemandCache<Selection, RunRecord> runs;
+  private final DemandCache<String, QueuedRun> failedRows;
 
   DashboardJobs(JobSource source, Duration interval, Output output) {
     this.source = source;
@@ -52,6 +55,11 @@ final class DashboardJobs implements AutoCloseable {
             source.isDefault() ? _ -> {} : new OutageLog(output, "the jobs", "the job database"));
     this.jobPoller = new DemandPoller("incumbent-ui-jobs", interval, this::readJobs, _ -> {});
     this.runs = new DemandCache<>("incumbent-ui-runs", interval, this::read);
+    this.failedRows =
+        new DemandCache<>(
+            "incumbent-ui-queue",
+            interval,
+            job -> source.store().get().queue().failed(job, MAX_FAILED_ROWS));
   }
 
   private Optional<String> readJobs() {
@@ -85,12 +93,17 @@ final class DashboardJobs implements AutoCloseable {
     JobOverview overview = monitor.overview();
     return current || overview.problem().isPresent()
         ? overview
-        : new JobOverview(Visibility.READING, Optional.empty(), overview.read());
+        : new JobOverview(Visibility.READING, Optional.empty(), overview.read(), overview.queues());
   }
 
   /** Also asks for another read. Empty until there is a current one. */
   Optional<Answer<RunRecord>> runs(Selection selection) {
     return runs.get(selection);
+  }
+
+  /** Like {@link #runs}, for a queued job. */
+  Optional<Answer<QueuedRun>> failedRows(String job) {
+    return failedRows.get(job);
   }
 
   JobSource source() {
@@ -101,5 +114,6 @@ final class DashboardJobs implements AutoCloseable {
   public void close() {
     jobPoller.close();
     runs.close();
+    failedRows.close();
   }
 }

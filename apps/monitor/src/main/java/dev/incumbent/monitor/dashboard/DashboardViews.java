@@ -22,6 +22,7 @@ import dev.incumbent.spi.Secrets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -74,6 +75,7 @@ final class DashboardViews {
   private final List<NodeReport> nodes;
   private final List<Concern> nodeConcerns;
   private final List<Concern> unreadable = new ArrayList<>();
+  private final List<Concern> queueConcerns = new ArrayList<>();
   private final Instant at;
 
   DashboardViews(
@@ -100,9 +102,14 @@ final class DashboardViews {
     }
   }
 
+  void addQueue(List<Concern> concerns) {
+    queueConcerns.addAll(concerns);
+    queueConcerns.sort(Comparator.comparing(Concern::kind));
+  }
+
   /** The concerns whose subject has no row. */
   private List<Concern> otherConcerns() {
-    return Stream.concat(nodeConcerns.stream(), unreadable.stream()).toList();
+    return Stream.of(nodeConcerns, unreadable, queueConcerns).flatMap(List::stream).toList();
   }
 
   JsonObject counts() {
@@ -357,7 +364,7 @@ final class DashboardViews {
     return node;
   }
 
-  private static JsonArray concerns(List<Concern> concerns) {
+  static JsonArray concerns(List<Concern> concerns) {
     return array(concerns.stream().map(DashboardViews::concern));
   }
 
@@ -366,6 +373,9 @@ final class DashboardViews {
     object.addProperty("title", concern.kind().title);
     object.addProperty("critical", concern.kind().critical);
     object.addProperty("isEntry", concern.kind() == Concern.Kind.UNREADABLE_ENTRY);
+    if (concern.kind().name().startsWith("QUEUE_")) {
+      object.addProperty("isQueue", true);
+    }
     object.addProperty("subject", concern.subject());
     object.addProperty("detail", concern.detail());
     object.addProperty("dueAtMillis", concern.dueAt().map(Instant::toEpochMilli).orElse(null));

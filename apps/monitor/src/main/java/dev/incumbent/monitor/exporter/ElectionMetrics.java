@@ -3,9 +3,12 @@ package dev.incumbent.monitor.exporter;
 import dev.incumbent.election.internal.ElectionKind.ShardName;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary;
+import dev.incumbent.jobs.QueueInfo;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.HealthReport;
 import dev.incumbent.monitor.health.LockEntry;
+import dev.incumbent.monitor.health.QueueHealth;
+import dev.incumbent.monitor.health.QueueHealth.QueueReads;
 import dev.incumbent.monitor.health.RecentError;
 import dev.incumbent.monitor.health.TimedRead;
 import dev.incumbent.monitor.read.ElectionMonitor;
@@ -91,7 +94,33 @@ public final class ElectionMetrics {
     for (List<ElectionHealth> entry : LockEntry.fold(elections, ElectionHealth::entryName)) {
       new ElectionMetrics(text, entry.getFirst().entryName()).add(entry, report.at());
     }
+    QueueReads queues = jobs.queues();
+    text.gauge(
+        "incumbent_exporter_queue_table_up",
+        "0 if the queue cannot be read, or if there are workers whose table was not named.",
+        queues.problem().isPresent() || queues.missesQueue(elections) ? 0 : 1);
+    if (queues.problem().isEmpty()) {
+      queues.judge(elections, prefix).forEach(it -> addQueue(text, it));
+    }
     return text;
+  }
+
+  /** The first five are those of {@code JobMetrics}. */
+  private static void addQueue(PrometheusText text, QueueHealth queue) {
+    QueueInfo it = queue.info();
+    String[] name = {"name", it.name()};
+    text.gauge("incumbent_queue_due", "Rows that are due, up to 10,000.", it.due(), name);
+    text.gauge("incumbent_queue_running", "Rows that are running.", it.running(), name);
+    text.gauge(
+        "incumbent_queue_failed", "Failed and unknown rows, up to 10,000.", it.failed(), name);
+    double age = it.oldestDue().toMillis() / MILLIS_PER_SECOND;
+    text.gauge("incumbent_queue_oldest_due_seconds", "The oldest due row's wait.", age, name);
+    text.gauge("incumbent_queue_paused", "1 while the job is paused.", it.paused() ? 1 : 0, name);
+    String help = "1 for each current problem of the queued job; absent otherwise.";
+    for (QueueHealth.QueueProblem problem : queue.problems()) {
+      text.gauge(
+          "incumbent_queue_problem", help, 1, "name", it.name(), "problem", Output.word(problem));
+    }
   }
 
   private void addUnreadable(String cause) {

@@ -66,6 +66,8 @@ public record ElectionHealth(
     SHARD,
     /** The slot of a member of a shard group. */
     MEMBER,
+    /** The slot of a replica that handles queued jobs. */
+    WORKER,
     /** Held now and then, by one-off work, {@code run --once}, {@code run --wait} or a lock. */
     LOCK,
     /** One of the elections that the keys of a lock group share. */
@@ -113,6 +115,9 @@ public record ElectionHealth(
     ElectionKind named = ElectionKind.of(view.election());
     if (records.schedule().isPresent() || CronTimes.findUnreadable(view, records).isPresent()) {
       return Kind.JOB;
+    }
+    if (named.isQueueSlot() && !HealthReport.hasShardCount(view)) {
+      return Kind.WORKER;
     }
     Optional<Kind> sharded =
         named.findShardName().map(it -> it.isSlot() ? Kind.MEMBER : Kind.SHARD);
@@ -177,7 +182,10 @@ public record ElectionHealth(
     // Only a later promotion clears a failed one, and an idle job has none until its next run.
     // A slot or a retired shard may never have one again.
     boolean needsLeader =
-        kind != Kind.MEMBER && !isRetired && row.filter(it -> it.overdue().isZero()).isEmpty();
+        kind != Kind.MEMBER
+            && kind != Kind.WORKER
+            && !isRetired
+            && row.filter(it -> it.overdue().isZero()).isEmpty();
     // A lock may never be used again, and its callers are told of a failure.
     long since = isFencedLock() ? now.minus(LOCK_RETRY).toEpochMilli() : Long.MIN_VALUE;
     boolean isBlocked =

@@ -143,6 +143,11 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
     }
   }
 
+  /** Whether a member of a shard group has held the slot. */
+  static boolean hasShardCount(ElectionView slot) {
+    return members(slot, true).findAny().isPresent();
+  }
+
   private static Stream<Joined> members(ElectionView slot, boolean isLive) {
     return Stream.concat(
         slot.holder().stream()

@@ -3,6 +3,7 @@ package dev.incumbent.monitor.read;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.jobs.JobInfo;
+import dev.incumbent.monitor.health.QueueHealth.QueueReads;
 import dev.incumbent.monitor.health.TimedRead;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.threads.internal.Daemon;
@@ -23,7 +24,7 @@ public final class JobMonitor {
   public enum Visibility {
     /** The coordinator is not a database, and none was named. */
     NO_DATABASE,
-    /** The coordinator's database has no job table. */
+    /** There is no job table, in the coordinator's database or beside a queue. */
     NO_TABLE,
     READING,
     LIVE,
@@ -36,16 +37,20 @@ public final class JobMonitor {
    * @param read the last successful one
    */
   public record JobOverview(
-      Visibility visibility, Optional<String> problem, Optional<TimedRead<JobInfo>> read) {
+      Visibility visibility,
+      Optional<String> problem,
+      Optional<TimedRead<JobInfo>> read,
+      QueueReads queues) {
     public static final JobOverview NONE =
-        new JobOverview(Visibility.NO_DATABASE, Optional.empty(), Optional.empty());
+        new JobOverview(
+            Visibility.NO_DATABASE, Optional.empty(), Optional.empty(), QueueReads.NONE);
   }
 
   private final JobSource source;
   private final Consumer<Optional<String>> log;
   private volatile OptionalLong startNanos = OptionalLong.empty();
   private volatile JobOverview latest =
-      new JobOverview(Visibility.READING, Optional.empty(), Optional.empty());
+      new JobOverview(Visibility.READING, Optional.empty(), Optional.empty(), QueueReads.NONE);
 
   /**
    * Reads nothing yet.
@@ -65,20 +70,33 @@ public final class JobMonitor {
       List<JobInfo> jobs = source.store().get().list();
       // The database read its clock after the time spent connecting.
       TimedRead<JobInfo> read = new TimedRead<>(jobs, Instant.now(), start);
-      latest = new JobOverview(Visibility.LIVE, Optional.empty(), Optional.of(read));
+      latest = new JobOverview(Visibility.LIVE, Optional.empty(), Optional.of(read), readQueues());
     } catch (IncumbentException e) {
-      // The table is optional only in the coordinator's database, and only until it has been seen.
-      boolean isOptional = source.isDefault() && latest.read().isEmpty();
-      latest =
-          isOptional && e.failure().code() == FailureCode.NOT_FOUND
-              ? new JobOverview(Visibility.NO_TABLE, Optional.empty(), Optional.empty())
-              : lost(e.failure().message());
+      latest = e.code() == FailureCode.NOT_FOUND ? withoutTable(e) : lost(e.failure().message());
     } catch (RuntimeException | OutOfMemoryError e) {
       Daemon.reportIfOutOfHeap(e);
       latest = lost(String.valueOf(e.getMessage()));
     }
     startNanos = OptionalLong.empty();
-    log.accept(latest.problem());
+    log.accept(latest.problem().or(latest.queues()::problem));
+  }
+
+  /** The table is optional in the coordinator's database or beside a queue, until it was seen. */
+  private JobOverview withoutTable(IncumbentException cause) {
+    QueueReads queues = readQueues();
+    return latest.read().isEmpty() && (source.isDefault() || !queues.equals(QueueReads.NONE))
+        ? new JobOverview(Visibility.NO_TABLE, Optional.empty(), Optional.empty(), queues)
+        : new JobOverview(
+            Visibility.LOST, Optional.of(cause.failure().message()), latest.read(), queues);
+  }
+
+  /** A queue that cannot be read must not hide the scheduled jobs. */
+  private QueueReads readQueues() {
+    try {
+      return latest.queues().next(source.store().get().queue().list());
+    } catch (RuntimeException e) {
+      return latest.queues().lost(String.valueOf(e.getMessage()));
+    }
   }
 
   /** The result of the last refresh, unless the current one takes too long. */
@@ -90,6 +108,11 @@ public final class JobMonitor {
   }
 
   private JobOverview lost(String problem) {
-    return new JobOverview(Visibility.LOST, Optional.of(problem), latest.read());
+    QueueReads queues = latest.queues();
+    return new JobOverview(
+        Visibility.LOST,
+        Optional.of(problem),
+        latest.read(),
+        queues.latest().isEmpty() ? queues : queues.lost(problem));
   }
 }

@@ -2,22 +2,26 @@
 import {h} from './dom.js';
 import {localTimes, uncheckedJobs, unknownJobs} from './jobs.js';
 import {ago, count, duration, electionLink, empty, link, logNote, number, pager, remedy, result, search, time} from './parts.js';
+import {queueTable} from './queues.js';
 
 export function failures(data, {q = ''}) {
   const {status, rows, problem, reading} = data;
   const title = [h('h1', 'Failures'), h('div.toolbar', search(q))];
   const isLost = status.jobs.state === 'lost' || problem !== null;
   if (!isLost && (reading || status.jobs.state === 'reading')) return [title, empty('Reading the runs…')];
+  const queues = data.queues.filter(it => it.failed > 0);
   const missed = data.unrecordedJobs === 0 ? ', was missed' : '';
   return [
     title,
     h('p.reach', 'Failed, unknown and missed runs, newest first. ',
       isLost ? [h('strong', 'The list is incomplete, because the job table cannot be read.'), ' ', problem] : reach(data)),
     unrecorded(data),
+    queueTable(queues, status),
     h('ul.concerns', unknownJobs(status), rows.map(run => item(run, status.readAtMillis))),
     rows.length > 0 ? pager(data, 'run', page => link('failures', {q, page}))
       : isLost ? empty('The runs are unknown')
-      : empty('No failed runs', `No recorded run${q && ' that matches this search'} failed${missed} or has an unknown outcome.`),
+      : queues.length === 0 && empty('No failed runs',
+        `No recorded run${q && ' that matches this search'} failed${missed} or has an unknown outcome.`),
     h('p.note', 'Services and one-off commands are listed while their elections record the failure. ',
       'Run the commands with INCUMBENT_COORDINATOR set to this coordinator.'),
     uncheckedJobs(status),

@@ -4,6 +4,7 @@ import {
   ago, card, command, count, duration, electionLink, empty, filters, link, logNote, none, pager, result, resultTone,
   search, searchFailures, stateBadges, table, time, timeText, words,
 } from './parts.js';
+import {queueTable, unknownQueues} from './queues.js';
 
 const STATES = {
   all: 'All', attention: 'Needs attention', failed: 'Failed', retrying: 'Retrying', overdue: 'Overdue', paused: 'Paused',
@@ -38,24 +39,32 @@ export const unknownJobs = ({jobs, counts}) => counts.unknownJobs > 0 &&
     h('div.remedies', urlAdvice(jobs)));
 
 /** A job that has never run has no election, so the page cannot rule out that there are some. */
-export const uncheckedJobs = ({jobs, counts}) => counts.unknownJobs === 0 && jobs.state.startsWith('no-') &&
+export const uncheckedJobs = ({jobs, counts, queues}) =>
+  counts.unknownJobs + queues.names === 0 && jobs.state.startsWith('no-') &&
   h('p.note', `Jobs in an application’s database are not checked. ${WHY_UNKNOWN[jobs.state]} Name one with `,
     h('code', URL_COMMAND), '.');
 
 export const unknownRuns = ({jobs}) =>
   card('Job history', `The runs of this job are unknown. ${WHY_UNKNOWN[jobs.state]}`, urlAdvice(jobs));
 
+const hasState = ({problems, running}, state) =>
+  ({all: true, attention: problems.length > 0, running: running > 0})[state] ?? problems.includes(state);
+
 export function jobs(data, {q = '', show = 'all'}) {
   const {status, rows} = data;
+  const queues = data.queues.filter(it => hasState(it, show));
+  const counts = Object.fromEntries(Object.keys(STATES).map(name => [name,
+    data.states[name] + data.queues.filter(it => hasState(it, name)).length]));
   return [
     h('h1', 'Jobs'),
-    h('div.toolbar', search(q), filters(STATES, data.states, show, name => link('jobs', {q, show: name}))),
-    h('ul.concerns', unknownJobs(status)),
+    h('div.toolbar', search(q), filters(STATES, counts, show, name => link('jobs', {q, show: name}))),
+    h('ul.concerns', unknownJobs(status), unknownQueues(status)),
+    queueTable(queues, status),
     rows.length === 0
-      ? empty('No jobs', status.counts.jobs === 0 ? 'No scheduled job is known.' : 'None matches this search and filter.')
+      ? queues.length === 0 && empty('No jobs', status.counts.jobs === 0 ? 'No scheduled job is known.' : 'None matches this search and filter.')
       : h('section.card.flush.jobs', table(['Job', 'State', 'Next run', 'Last result', 'Duration', 'Recent runs'],
         rows.map(row => jobCells(row, status)))),
-    pager(data, 'job', page => link('jobs', {q, show, page})),
+    (rows.length > 0 || queues.length === 0) && pager(data, 'job', page => link('jobs', {q, show, page})),
     searchFailures(q),
     uncheckedJobs(status),
   ];

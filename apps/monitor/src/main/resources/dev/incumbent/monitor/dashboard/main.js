@@ -8,9 +8,10 @@ import {jobs, jobsBanner} from './jobs.js';
 import {nodes} from './nodes.js';
 import {ago, causeItem, duration, empty, link, nodeConcern, number} from './parts.js';
 import {capture, forgetPointer, keepPlace, restore, unpin} from './place.js';
+import {queue} from './queues.js';
 import {group} from './shards.js';
 
-const VIEWS = {attention, elections, election, failures, group, jobs, nodes};
+const VIEWS = {attention, elections, election, failures, group, jobs, nodes, queue};
 const LISTS = ['elections', 'jobs', 'failures'];
 const POLL_MILLIS = 1000;
 const HIDDEN_POLL_MILLIS = 30_000;
@@ -97,7 +98,7 @@ async function refresh() {
 }
 
 function render(current, data, awaitsRuns) {
-  const isDetail = ['election', 'group'].includes(current.view);
+  const isDetail = ['election', 'group', 'queue'].includes(current.view);
   const address = isDetail ? location.hash : current.view;
   const isNew = address !== shownAddress;
   const isSameEntry = entry() === shownEntry;
@@ -153,7 +154,7 @@ function renderFrame() {
   const isRecent = Date.now() - receivedAt < POLL_MILLIS + TIMEOUT_MILLIS;
   const age = shownReadAt === null ? null : Date.now() - shownReadAt;
   const concerns = status?.counts.concerns ?? 0;
-  const currentTab = view === 'election' && shownKind === 'job' ? 'jobs'
+  const currentTab = view === 'queue' || (view === 'election' && shownKind === 'job') ? 'jobs'
     : ['election', 'group'].includes(view) ? 'elections' : view;
   const tab = (name, label, ...more) =>
     h('a', {href: link(name), 'aria-current': name === currentTab && 'page'}, label, more);

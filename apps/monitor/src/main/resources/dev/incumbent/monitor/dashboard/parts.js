@@ -2,7 +2,8 @@
 import {h} from './dom.js';
 
 const KINDS = {
-  service: 'Service', job: 'Job', shard: 'Shard', member: 'Shard member', lock: 'Occasional lock', stripe: 'Keys of a lock group',
+  service: 'Service', job: 'Job', shard: 'Shard', member: 'Shard member', worker: 'Slot of a queue worker',
+  lock: 'Occasional lock', stripe: 'Keys of a lock group',
 };
 const RESULT_TONES = {succeeded: 'good', running: 'past', retrying: 'warn', missed: 'warn', cancelled: 'idle'};
 const TIME = new Intl.DateTimeFormat('en', {
@@ -19,6 +20,7 @@ export const badge = (tone, text) => h(`span.badge.${tone}`, text);
 export const link = (view, parameters = {}) => `#${view}?${new URLSearchParams(parameters)}`.replace(/\?$/, '');
 export const electionLink = name => h('a.name', {href: link('election', {name})}, name);
 export const groupLink = name => h('a.name', {href: link('group', {name})}, name);
+export const queueLink = name => h('a.name', {href: link('queue', {name})}, name);
 export const backLink = href => h('a.note', {href}, `← ${words(href.match(/\w+/)[0])}`);
 export const timeText = millis => TIME.format(millis);
 export const time = millis => h('time', {title: new Date(millis).toISOString()}, timeText(millis));
@@ -110,8 +112,8 @@ export const causeItem = concernItem((first, {subjects, affected}) => [
     h('a.note', {href: link('elections', {show: 'attention'})}, `and ${number(affected - subjects.length)} more`),
 ]);
 
-export const nodeConcern = concernItem((subject, {isEntry}) =>
-  isEntry ? h('bdi.name', subject) : h('a.name', {href: link('nodes')}, subject));
+export const nodeConcern = concernItem((subject, {isEntry, isQueue}) =>
+  isQueue ? queueLink(subject) : isEntry ? h('bdi.name', subject) : h('a.name', {href: link('nodes')}, subject));
 
 /** @param address gives the link to a filter */
 export const filters = (labels, counts, shown, address) =>

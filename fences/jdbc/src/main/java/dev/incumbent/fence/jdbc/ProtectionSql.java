@@ -26,6 +26,9 @@ final class ProtectionSql {
   /** Ends the trigger argument that stands for every key of a lock group. */
   static final String LOCKS = "/lock/";
 
+  /** Ends the trigger argument that stands for every slot of an application's queue. */
+  static final String SLOTS = "queue/member/";
+
   /**
    * The trigger's function. Its arguments are the permitted scopes. It checks on every call,
    * because a rollback to a savepoint releases the lock. A repair must work without the fence, so
@@ -91,6 +94,12 @@ final class ProtectionSql {
           .replace("right(permitted, 7) = '/shard/'", "permitted LIKE ANY ('{%/shard/,%/lock/}')")
           .replace("'/shard/$', '/shard/N'", "'(?<=/shard/|/lock/)$', 'N'");
 
+  /** The function of tables that permit a queue, with its own name for the same reason. */
+  private static final String QUEUE_FUNCTION =
+      LOCKS_FUNCTION
+          .replace("%/lock/}", "%/lock/,%" + SLOTS + "}")
+          .replace("|/lock/)", "|/lock/|" + SLOTS + ")");
+
   /** The format arguments are the table's name, further declarations, and the statements. */
   private static final String SCRIPT =
       """
@@ -142,7 +151,7 @@ final class ProtectionSql {
             USING ERRCODE = 'object_not_in_prerequisite_state',
               HINT = 'incumbent schema jdbc:postgresql: --fence prints its SQL.';
         ELSIF (SELECT relname IN ('incumbent_fence', 'incumbent_election', 'incumbent_coordinator',
-            'incumbent_job') FROM pg_class WHERE oid = target) THEN
+            'incumbent_job', 'incumbent_queue') FROM pg_class WHERE oid = target) THEN
           RAISE '% is one of Incumbent''s own tables, which every candidate must write.', target
             USING ERRCODE = 'wrong_object_type';
         END IF;
@@ -212,15 +221,17 @@ final class ProtectionSql {
       boolean permitsLocks,
       List<String> operations,
       Optional<String> schema) {
+    boolean permitsQueue = scopes.stream().anyMatch(it -> it.endsWith(SLOTS));
     String declarations =
         DECLARATIONS.formatted(
             literal(fenceName(schema)),
             literals(scopes),
             literals(operations),
-            (permitsLocks ? LOCKS_FUNCTION : FUNCTION)
+            (permitsQueue ? QUEUE_FUNCTION : permitsLocks ? LOCKS_FUNCTION : FUNCTION)
                 .replace("{queue}", FenceQueue.SHARED)
                 .indent(4));
-    String function = permitsLocks ? "incumbent_protect_locks" : "incumbent_protect";
+    String function =
+        "incumbent_protect" + (permitsQueue ? "_queue" : permitsLocks ? "_locks" : "");
     return SCRIPT.formatted(literal(table), declarations, PROTECT.replace("{function}", function));
   }
 

@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Names;
 import dev.incumbent.election.internal.ElectionKind;
+import java.text.Normalizer;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -101,6 +102,16 @@ public final class TableProtection {
     return election(ElectionKind.JOB_PREFIX + Names.require("job name", name));
   }
 
+  /**
+   * Also permits the handlers of an application's queued jobs.
+   *
+   * @param application its name, such as {@code spring.application.name}; empty if it has none
+   */
+  public TableProtection queue(String application) {
+    String prefix = ElectionKind.queueSlotPrefix(application);
+    return permit(Normalizer.normalize(prefix, Normalizer.Form.NFC), permitsLocks);
+  }
+
   /** Also permits the owner of any shard of a group. */
   public TableProtection shards(String group) {
     String name = new ElectionName(Names.require("shard group name", group)).composed().value();
@@ -175,7 +186,7 @@ public final class TableProtection {
   public String sql() {
     if (scopes.isEmpty()) {
       throw new IllegalStateException(
-          "No writer is permitted. Call election, job, shards, locks or scope first.");
+          "No writer is permitted. Call election, job, queue, shards, locks or scope first.");
     }
     List<String> names = operations.stream().sorted().map(Operation::name).toList();
     return ProtectionSql.protect(table, scopes, permitsLocks, names, schema);

@@ -137,12 +137,12 @@ abstract class MigrationToolsContract {
     Files.copy(JOB_RESOURCES.resolve("incumbent/job/liquibase.sql"), after.resolve("job.sql"));
     Files.writeString(
         after.resolve("log.yaml"), "databaseChangeLog:\n  - include: { file: job.sql }\n");
-    migrateJobs(flywayFirst);
+    migrate("job", flywayFirst);
     try (Connection connection = empty.getConnection()) {
       UnnamedStatements.execute(
           connection, "INSERT INTO incumbent_job (run, job) VALUES (0, 'a'), (0, 'A')");
     }
-    migrateJobs(!flywayFirst);
+    migrate("job", !flywayFirst);
     try (Connection connection = empty.getConnection()) {
       assertThat(UnnamedStatements.column(connection, "SELECT job FROM incumbent_job"))
           .containsExactlyInAnyOrder("a", "A");
@@ -151,9 +151,31 @@ abstract class MigrationToolsContract {
     }
   }
 
-  private void migrateJobs(boolean withFlyway) throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  final void theQueueMigrationsCreateTheTableOrLeaveItAlone(boolean flywayFirst) throws Exception {
+    Files.copy(JOB_RESOURCES.resolve("incumbent/queue/liquibase.sql"), after.resolve("queue.sql"));
+    Files.writeString(
+        after.resolve("log.yaml"), "databaseChangeLog:\n  - include: { file: queue.sql }\n");
+    migrate("queue", flywayFirst);
+    try (Connection connection = empty.getConnection()) {
+      for (String key : List.of("a", "A", "a ")) {
+        UnnamedStatements.execute(
+            connection,
+            "INSERT INTO incumbent_queue VALUES ('%s', 'pay', 0, 1, '', 0, 0, 0, 'none', '', '', 0, '-', 0, 0, 0, 0)"
+                .formatted(key));
+      }
+    }
+    migrate("queue", !flywayFirst);
+    try (Connection connection = empty.getConnection()) {
+      assertThat(UnnamedStatements.column(connection, "SELECT job_key FROM incumbent_queue"))
+          .containsExactlyInAnyOrder("a", "A", "a ");
+    }
+  }
+
+  private void migrate(String part, boolean withFlyway) throws Exception {
     if (withFlyway) {
-      String location = "filesystem:" + JOB_RESOURCES.resolve(path("job"));
+      String location = "filesystem:" + JOB_RESOURCES.resolve(path(part));
       assertThat(flyway(location).baselineOnMigrate(true).load().migrate().migrationsExecuted)
           .isOne();
     } else {

@@ -80,6 +80,10 @@ public final class QueueSql {
     return jobs.dialect();
   }
 
+  String table() {
+    return jobs.inSchema(NAME);
+  }
+
   boolean isPostgres() {
     return dialect() == SqlDialect.POSTGRESQL;
   }
