@@ -10,6 +10,7 @@ import dev.incumbent.quarkus.ClusterJob;
 import dev.incumbent.quarkus.ClusterLock;
 import dev.incumbent.quarkus.LeaderOnly;
 import dev.incumbent.quarkus.LockKey;
+import dev.incumbent.quarkus.QueuedJob;
 import io.quarkus.arc.Arc;
 import io.quarkus.arc.ClientProxy;
 import io.quarkus.arc.InjectableBean;
@@ -45,7 +46,8 @@ import java.util.stream.Stream;
  */
 public final class AnnotatedMethods {
   static final List<Class<? extends Annotation>> ANNOTATIONS =
-      List.of(LeaderOnly.class, ClusterJob.class, ClusterLock.class, LockKey.class);
+      List.of(
+          LeaderOnly.class, ClusterJob.class, QueuedJob.class, ClusterLock.class, LockKey.class);
 
   /** By name, because an application has only some of them. */
   private static final String ASYNCHRONOUS =
@@ -88,12 +90,14 @@ public final class AnnotatedMethods {
   }
 
   private final List<BeanMethod> methods = new ArrayList<>();
+  private boolean usesQueue;
 
   /** Creates it from the names of the beans' classes. */
   public static final class Creator implements SyntheticBeanCreator<AnnotatedMethods> {
     @Override
     public AnnotatedMethods create(Instance<Object> lookup, Parameters parameters) {
       AnnotatedMethods found = new AnnotatedMethods();
+      found.usesQueue = parameters.get("queue", Boolean.class);
       List<String> classes = List.of(parameters.get("classes", String[].class));
       Set<String> removed = new TreeSet<>(List.of(parameters.get("jobs", String[].class)));
       ClassLoader loader = Thread.currentThread().getContextClassLoader();
@@ -122,6 +126,11 @@ public final class AnnotatedMethods {
         explain(annotation, it.method(), () -> use.accept(it));
       }
     }
+  }
+
+  /** Whether a class of the application refers to {@code JobQueue}. */
+  boolean usesQueue() {
+    return usesQueue;
   }
 
   private static void explain(Class<?> annotation, Method method, Runnable check) {

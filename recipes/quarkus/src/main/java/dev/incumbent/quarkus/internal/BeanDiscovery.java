@@ -4,7 +4,9 @@ import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.quarkus.ClusterJob;
 import dev.incumbent.quarkus.ClusterLock;
 import dev.incumbent.quarkus.LeaderOnly;
+import dev.incumbent.quarkus.QueuedJob;
 import dev.incumbent.quarkus.internal.JobMethods.JobInterceptor;
+import dev.incumbent.quarkus.internal.JobMethods.QueuedInterceptor;
 import dev.incumbent.quarkus.internal.LockMethods.LockInterceptor;
 import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.Produces;
@@ -55,6 +57,7 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
       Map.of(
           LeaderInterceptor.class.getName(), LeaderOnly.class,
           JobInterceptor.class.getName(), ClusterJob.class,
+          QueuedInterceptor.class.getName(), QueuedJob.class,
           LockInterceptor.class.getName(), ClusterLock.class);
 
   /** A class with one of these is a bean, unless the application has turned it off. */
@@ -72,6 +75,7 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
   private final Set<String> beans = new TreeSet<>();
 
   private final Set<String> jobs = new TreeSet<>();
+  private boolean usesQueue;
 
   @Discovery
   public void addBeans(ScannedClasses classes) {
@@ -101,9 +105,16 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
    * In the source, the bindings would have to be legal on classes, where they cannot work. They are
    * copied from this method, because {@code AnnotationBuilder} finds no implementation in Quarkus.
    */
-  @Enhancement(types = {LeaderInterceptor.class, JobInterceptor.class, LockInterceptor.class})
+  @Enhancement(
+      types = {
+        LeaderInterceptor.class,
+        JobInterceptor.class,
+        QueuedInterceptor.class,
+        LockInterceptor.class
+      })
   @LeaderOnly("")
   @ClusterJob(name = "", cron = "")
+  @QueuedJob(name = "")
   @ClusterLock(name = "")
   public void bindInterceptors(ClassConfig type) throws NoSuchMethodException {
     Method self = BeanDiscovery.class.getMethod("bindInterceptors", ClassConfig.class);
@@ -133,14 +144,15 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
    * Reads the class file, because {@code withAnnotations} and {@code methods()} would make Quarkus
    * warn of every optional class that any library refers to.
    */
-  private static List<MethodInfo> annotatedMethods(ClassInfo type) throws IOException {
+  private List<MethodInfo> annotatedMethods(ClassInfo type) throws IOException {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     try (InputStream file = loader.getResourceAsStream(type.name().replace('.', '/') + ".class")) {
-      boolean refersToAnnotations =
-          file != null
-              && new String(file.readAllBytes(), StandardCharsets.ISO_8859_1)
-                  .contains("Ldev/incumbent/quarkus/");
-      return refersToAnnotations
+      String code =
+          file == null ? "" : new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
+      usesQueue |=
+          code.contains("Ldev/incumbent/jobs/JobQueue;")
+              && !type.name().matches("dev\\.incumbent\\.(jobs|quarkus)\\..*");
+      return code.contains("Ldev/incumbent/quarkus/")
           ? type.methods().stream().filter(BeanDiscovery::isAnnotated).toList()
           : List.of();
     }
@@ -181,7 +193,8 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
         }
         if (isAnnotated(method) && Modifier.isPrivate(method.modifiers())) {
           messages.error(NO_EFFECT.formatted(type.name(), method.name()));
-        } else if (method.hasAnnotation(ClusterJob.class) && !method.isStatic()) {
+        } else if ((method.hasAnnotation(ClusterJob.class) || method.hasAnnotation(QueuedJob.class))
+            && !method.isStatic()) {
           jobs.add(type.name());
           var _ = invokers.createInvoker(bean, method).withInstanceLookup().build();
         }
@@ -223,6 +236,7 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
         .scope(Singleton.class)
         .withParam("classes", beans.toArray(String[]::new))
         .withParam("jobs", jobs.toArray(String[]::new))
+        .withParam("queue", usesQueue)
         .createWith(AnnotatedMethods.Creator.class);
   }
 

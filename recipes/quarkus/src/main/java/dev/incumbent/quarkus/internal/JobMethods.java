@@ -9,7 +9,9 @@ import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.JobTask;
 import dev.incumbent.jobs.Jobs;
+import dev.incumbent.jobs.internal.schedule.JobOptions;
 import dev.incumbent.quarkus.ClusterJob;
+import dev.incumbent.quarkus.QueuedJob;
 import dev.incumbent.quarkus.internal.AnnotatedMethods.BeanMethod;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
@@ -27,7 +29,10 @@ import jakarta.transaction.Transactional;
 import jakarta.transaction.Transactional.TxType;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.ZoneId;
@@ -37,13 +42,19 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Schedules {@link ClusterJob} methods, and runs their attempts. Thread-safe. */
+/**
+ * Schedules {@link ClusterJob} and {@link QueuedJob} methods, and runs their attempts. Thread-safe.
+ */
 @Singleton
 final class JobMethods {
+  static final String NO_TRANSACTIONS =
+      "The data source does not take part in transactions. Remove its property jdbc.transactions=disabled.";
+
   private record JobCall(
       BeanMethod target, JobRun run, DataSource database, boolean isTransactional) {}
 
@@ -58,8 +69,7 @@ final class JobMethods {
       Provider<Jobs> jobBeans) {
     List<Runnable> checked = new ArrayList<>();
     Set<String> names = new HashSet<>();
-    methods.forEach(
-        ClusterJob.class,
+    Consumer<BeanMethod> check =
         it -> {
           if (it.isReplaced()) {
             return;
@@ -68,32 +78,80 @@ final class JobMethods {
           boolean isTransactional = isTransactional(it.bean().getBeanClass(), method);
           JobDefinition job = define(method, settings, database);
           require(names.add(job.name()), "Another job has the same name. Give each its own.");
+          require(
+              isTransactional || !takesBatch(method),
+              "A batch must commit as a whole. Add @Transactional, or take one JobRun.");
           Jobs jobs = jobBeans.get();
           DataSource source = jobs.dataSource();
           require(
               !isTransactional || !FencedPool.ignoresTransactions(database.pool()),
-              "The data source does not take part in transactions. Remove its property jdbc.transactions=disabled.");
+              NO_TRANSACTIONS);
           JobTask task = run -> attempt(new JobCall(it, run, source, isTransactional));
-          checked.add(
-              isTransactional
-                  ? () -> jobs.scheduleWithOwnTransaction(job, task)
-                  : () -> jobs.schedule(job, task));
-        });
+          checked.add(() -> add(jobs, job, method, isTransactional, task));
+        };
+    methods.forEach(ClusterJob.class, check);
+    methods.forEach(QueuedJob.class, check);
     if (settings.campaigns()) {
       checked.forEach(Runnable::run);
     }
+  }
+
+  private static void add(
+      Jobs jobs, JobDefinition job, Method method, boolean isTransactional, JobTask task) {
+    QueuedJob queued = method.getAnnotation(QueuedJob.class);
+    if (queued == null && isTransactional) {
+      jobs.scheduleWithOwnTransaction(job, task);
+    } else if (queued == null) {
+      jobs.schedule(job, task);
+    } else if (isTransactional) {
+      jobs.handleWithOwnTransaction(job, queued.batchSize(), task);
+    } else {
+      jobs.handle(job, task);
+    }
+  }
+
+  private static boolean takesBatch(Method method) {
+    return method.isAnnotationPresent(QueuedJob.class)
+        && method.getParameterCount() == 1
+        && method.getGenericParameterTypes()[0] instanceof ParameterizedType list
+        && list.getRawType().equals(List.class)
+        && list.getActualTypeArguments()[0].equals(JobRun.class);
+  }
+
+  /** A queued job has the options of a job that runs only on request. */
+  private static ClusterJob options(Method method) {
+    QueuedJob queued = method.getAnnotation(QueuedJob.class);
+    if (queued == null) {
+      return method.getAnnotation(ClusterJob.class);
+    }
+    require(
+        !method.isAnnotationPresent(ClusterJob.class),
+        "It has @ClusterJob and @QueuedJob. Give each job its own method.");
+    JobOptions.requireRange("batchSize", queued.batchSize(), 1, 1_000);
+    require(
+        queued.batchSize() == 1 || takesBatch(method),
+        "With batchSize, the method must take a List<JobRun>.");
+    InvocationHandler attributes =
+        (_, attribute, _) ->
+            switch (attribute.getName()) {
+              case "cron" -> "-";
+              case "zone", "adjustForDst", "fences" -> attribute.getDefaultValue();
+              default -> QueuedJob.class.getMethod(attribute.getName()).invoke(queued);
+            };
+    Class<?>[] types = {ClusterJob.class};
+    return (ClusterJob) Proxy.newProxyInstance(types[0].getClassLoader(), types, attributes);
   }
 
   static JobDefinition define(Method method, QuarkusSettings settings, QuarkusDatabase database) {
     List<Class<?>> parameters = List.of(method.getParameterTypes());
     boolean takesRun = parameters.isEmpty() || parameters.equals(List.of(JobRun.class));
     require(
-        takesRun && method.getReturnType() == void.class,
+        (takesRun || takesBatch(method)) && method.getReturnType() == void.class,
         "The method must return void, and take a JobRun or no parameter.");
     require(
         !AnnotatedMethods.has(method, "Schedule[ds]|LeaderOnly|SchedulerLock"),
         "A job has its own schedule and election. Remove @Scheduled, @LeaderOnly and @SchedulerLock.");
-    ClusterJob declared = method.getAnnotation(ClusterJob.class);
+    ClusterJob declared = options(method);
     String name = settings.resolve(declared.name());
     String cron = settings.resolve(declared.cron());
     String zone = settings.resolve(declared.zone());
@@ -131,22 +189,29 @@ final class JobMethods {
   }
 
   private static void attempt(JobCall call) throws Exception {
-    int parameters = call.target().method().getParameterCount();
+    Method method = call.target().method();
+    Object argument = takesBatch(method) ? call.run().batch() : call.run();
     PENDING.set(call);
     try {
-      call.target().invoke(Arrays.copyOf(new Object[] {call.run()}, parameters));
+      call.target().invoke(Arrays.copyOf(new Object[] {argument}, method.getParameterCount()));
     } finally {
       PENDING.remove();
     }
   }
 
+  @Interceptor
+  @Priority(Interceptor.Priority.PLATFORM_BEFORE + 201)
+  static final class JobInterceptor extends CompletionInterceptor {}
+
+  @Interceptor
+  @Priority(Interceptor.Priority.PLATFORM_BEFORE + 201)
+  static final class QueuedInterceptor extends CompletionInterceptor {}
+
   /**
    * Writes the completion in the transaction that {@code Transactional} has just opened (J-1),
    * whose interceptor has the priority 200.
    */
-  @Interceptor
-  @Priority(Interceptor.Priority.PLATFORM_BEFORE + 201)
-  static final class JobInterceptor {
+  abstract static class CompletionInterceptor {
     @Inject Instance<TransactionSynchronizationRegistry> transactions;
 
     @AroundInvoke

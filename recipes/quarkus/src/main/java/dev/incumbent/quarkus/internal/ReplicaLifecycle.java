@@ -5,6 +5,7 @@ import dev.incumbent.fence.jdbc.ClaimReservation;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.internal.TestJobSchema;
+import dev.incumbent.jobs.internal.queue.QueueDatabase;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.BeforeDestroyed;
@@ -41,7 +42,8 @@ final class ReplicaLifecycle {
       QuarkusDatabase database,
       AnnotatedMethods validated,
       Provider<Incumbent> incumbents,
-      Provider<Jobs> jobBeans)
+      Provider<Jobs> jobBeans,
+      Provider<QueueDatabase> queue)
       throws SQLException {
     database.requireFenceWon();
     var _ = database.budget();
@@ -57,6 +59,10 @@ final class ReplicaLifecycle {
     if (database.findFenced().isPresent()) {
       jobs = Optional.of(jobBeans.get());
       prepare(database.fenced(), settings.flag("create-tables", true));
+    }
+    if (validated.usesQueue()) {
+      // Otherwise a first call in a transaction would need a second connection.
+      queue.get().requireUsable();
     }
   }
 

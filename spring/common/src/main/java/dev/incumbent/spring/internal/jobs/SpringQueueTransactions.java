@@ -65,7 +65,9 @@ public record SpringQueueTransactions(QueueDatabase database) implements QueueTr
         idle = Optional.of(holder);
       }
     }
-    if (getResourceMap().isEmpty() && !isSynchronizationActive()) {
+    if (getResourceMap().isEmpty()
+        && !isSynchronizationActive()
+        && !FinishedTransaction.isInListener()) {
       return QueueTransactions.plain(own).join();
     }
     Optional<Joined> jta = QueueTransactions.jta(own).join();
