@@ -10,7 +10,9 @@ import dev.incumbent.jobs.RunState;
 import dev.incumbent.spi.Secrets;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -18,15 +20,23 @@ import java.util.stream.Stream;
 public record RecentError(String text, Instant at) {
   private static final int MAX_CAUSE_LENGTH = 64;
 
+  private static final String EXCEPTION = "(?:[A-Z][\\w$]*)?(?:Exception|Error)(?:\\$[\\w$]+)?";
+  private static final String PACKAGE = "(?:[a-z][a-z0-9_]*\\.)";
+
   /**
-   * A class's simple name or an exit code, as a whole part of the text. Some errors start with the
-   * application's data, so a class must have a package or a usual suffix.
+   * A class or an exit code, as a whole part of the text. A class without a usual suffix needs a
+   * package and must come first, because a user's name or a signed token can have the same form.
    */
   private static final Pattern TYPE =
       Pattern.compile(
-          "(?:^|: |; caused by )(?:(?:[a-z]\\w*\\.){2,20}[A-Z][\\w$]*"
-              + "|(?:[a-z]\\w*\\.)?(?:[A-Z][\\w$]*)?(?:Exception|Error)(?:\\$[\\w$]+)?"
-              + "|exit code \\d{1,3})(?=: |;|$)");
+          "(?:^%1$s{2,20}([A-Z][\\w$]*)|(?:^|: )%1$s{0,20}(%2$s|exit code \\d{1,3}))(?=: |;|$)"
+              .formatted(PACKAGE, EXCEPTION));
+
+  /** What precedes the innermost exception. A wrapper without a message quotes its cause. */
+  private static final Pattern WRAPPERS =
+      Pattern.compile(
+          "(?s)^(?:.*; caused by )?(?:[\\w.$]+: (?=%s{1,20}%s(?:: |$))){0,20}"
+              .formatted(PACKAGE, EXCEPTION));
 
   public RecentError {
     text = Secrets.mask(text);
@@ -82,11 +92,10 @@ public record RecentError(String text, Instant at) {
 
   /** The innermost exception's class, the exit code, or {@code other}; nothing of a message. */
   public String type() {
-    return TYPE.matcher(text.replaceFirst("(?s); in \\w.*", ""))
-        .results()
-        .map(it -> it.group().replaceFirst("^(: |; caused by )?(.*\\.)?", ""))
-        .reduce((_, inner) -> inner)
-        .orElse("other");
+    String innermost = WRAPPERS.matcher(text.replaceFirst("(?s); in \\w.*", "")).replaceFirst("");
+    // Only the first, because the message follows it.
+    Matcher type = TYPE.matcher(innermost);
+    return type.find() ? Objects.requireNonNullElse(type.group(1), type.group(2)) : "other";
   }
 
   /**

@@ -74,6 +74,12 @@ class FailureDisplayTest {
           KeyError: Miller                                             | KeyError
           Error: Miller (Miller)                                       | Error
           could not fence: exit code 7: Miller                         | exit code 7
+          IllegalStateException: unknown user: anna.maria.Miller       | IllegalStateException
+          com.shop.Declined: anna.maria.Miller; try again              | Declined
+          a.BatchException: 1; caused by com.shop.Declined: a.b.Miller | Declined
+          KeyError: unknown status: MillerError                        | KeyError
+          invalid bearer: eyJhbGci.eyJzdWIi.Miller_x9                  | other
+          eyJhbGci.eyJzdWIi.Miller_x9: expired                         | other
           Miller: not found                                            | other
           anna.Miller: not found                                       | other
           no account for MillerError                                   | other
