@@ -46,6 +46,8 @@ public final class ApiAccess {
   private final LongSupplier nanos;
   private String remedy = "Send the content of the agent's --token-file";
 
+  private Optional<DefaultToken> defaultToken = Optional.empty();
+
   /** Empty if none is required. */
   private String token = "";
 
@@ -72,7 +74,9 @@ public final class ApiAccess {
     ApiAccess access = new ApiAccess(Optional.empty());
     access.remedy = SEND_DEFAULT + DefaultToken.name(port);
     try {
-      access.token = DefaultToken.readOrCreate(file);
+      DefaultToken created = DefaultToken.create(file);
+      access.token = created.value();
+      access.defaultToken = Optional.of(created);
     } catch (IOException e) {
       String why =
           switch (e) {
@@ -126,9 +130,13 @@ public final class ApiAccess {
       return true;
     }
     return unusableSinceNanos.stream().allMatch(it -> nanos.getAsLong() - it < UNUSABLE_GRACE_NANOS)
-        && MessageDigest.isEqual(
-            BEARER.matcher(header).replaceFirst("Bearer ").getBytes(StandardCharsets.UTF_8),
-            ("Bearer " + token).getBytes(StandardCharsets.UTF_8));
+        && bears(header, token);
+  }
+
+  private static boolean bears(String header, String token) {
+    return MessageDigest.isEqual(
+        BEARER.matcher(header).replaceFirst("Bearer ").getBytes(StandardCharsets.UTF_8),
+        ("Bearer " + token).getBytes(StandardCharsets.UTF_8));
   }
 
   /**
@@ -147,7 +155,12 @@ public final class ApiAccess {
           "this host name is not allowed. Use 127.0.0.1, or start the agent with --token-file");
     }
     Optional<String> problem = reload();
-    if (!accepts(Objects.toString(headers.getFirst("Authorization"), ""))) {
+    String header = Objects.toString(headers.getFirst("Authorization"), "");
+    if (!accepts(header)
+        && defaultToken
+            .flatMap(DefaultToken::findInFile)
+            .filter(it -> bears(header, it))
+            .isEmpty()) {
       throw new ApiException(
           401, "unauthorized", problem.orElse("the bearer token is missing or wrong. " + remedy));
     }

@@ -23,7 +23,7 @@ final class DefaultTokenTest {
   private String start() throws IOException {
     ApiAccess access = ApiAccess.ofUser(home, 7460);
     String token = Files.readString(file()).strip();
-    access.check(Headers.of("Host", "127.0.0.1", "Authorization", "Bearer " + token));
+    access.check(bearing(token));
     assertThat(token).matches("[0-9a-f]{64}");
     assertThat(Files.getPosixFilePermissions(file())).isEqualTo(fromString("rw-------"));
     assertThat(file().getParent().toFile().list()).hasSize(1);
@@ -43,8 +43,32 @@ final class DefaultTokenTest {
   }
 
   @Test
-  void keepsTheTokenAcrossRestarts() throws IOException {
-    assertThat(start()).isEqualTo(start());
+  void rejectsTheTokenThatApplicationsSentToItsPortWhileItWasDown() throws IOException {
+    String earlier = start();
+
+    ApiAccess restarted = ApiAccess.ofUser(home, 7460);
+
+    assertThatThrownBy(() -> restarted.check(bearing(earlier))).isInstanceOf(ApiException.class);
+  }
+
+  @Test
+  void keepsItsApplicationsWhenAnotherAgentReplacesTheFile() throws IOException {
+    ApiAccess first = ApiAccess.ofUser(home, 7460);
+    String own = Files.readString(file()).strip();
+
+    String later = start();
+
+    first.check(bearing(later));
+    first.check(bearing(own));
+    Files.writeString(file(), "");
+    assertThatThrownBy(() -> first.check(bearing(""))).isInstanceOf(ApiException.class);
+    Files.delete(file());
+    first.check(bearing(own));
+    assertThatThrownBy(() -> first.check(bearing(later))).isInstanceOf(ApiException.class);
+  }
+
+  private static Headers bearing(String token) {
+    return Headers.of("Host", "127.0.0.1", "Authorization", "Bearer " + token);
   }
 
   @Test
