@@ -16,7 +16,9 @@ final class QueueInvariants {
   private final Map<RowId, Owed> owed = new HashMap<>();
   private final Map<RowId, Long> cancelledAt = new HashMap<>();
   private final Set<String> committed = new HashSet<>();
-  private final Set<String> mailed = new HashSet<>();
+
+  /** Each run's starts less its retries by an operator. A paused replica can start after those. */
+  private final Map<String, Integer> starts = new HashMap<>();
 
   /** Counts the events, to order them. */
   private long step;
@@ -47,12 +49,15 @@ final class QueueInvariants {
 
   /** An operator's retry allows another start. */
   void retried(QueueRow row) {
-    mailed.remove(runOf(row));
+    starts.merge(runOf(row), -1, Integer::sum);
   }
 
   /** A handler that is not safe to repeat has started. */
   void started(QueueRow row) {
-    require(mailed.add(runOf(row)), "Q-3: started twice, although it is not safe to repeat", row);
+    require(
+        starts.merge(runOf(row), 1, Integer::sum) <= 1,
+        "Q-3: started twice, although it is not safe to repeat",
+        row);
   }
 
   void committed(QueueRow row, long claimedAt) {
