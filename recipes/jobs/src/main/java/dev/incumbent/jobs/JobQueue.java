@@ -70,13 +70,13 @@ public final class JobQueue {
   public static JobQueue of(DataSource database) {
     QueueDatabase queue = new QueueDatabase(JobTableAccess.of(database), true);
     queue.requireUsable();
-    return of(queue.calls());
+    return of(queue);
   }
 
   /** For frameworks. */
   @ApiStatus.Internal
-  public static JobQueue of(QueueCalls calls) {
-    return new JobQueue(calls);
+  public static JobQueue of(QueueDatabase database) {
+    return new JobQueue(new QueueCalls(database, database.transactions()));
   }
 
   /**
@@ -85,7 +85,7 @@ public final class JobQueue {
    */
   public JobQueue in(Connection connection) {
     Objects.requireNonNull(connection, "connection");
-    return of(new QueueCalls(calls.database(), () -> Optional.of(() -> connection)));
+    return new JobQueue(new QueueCalls(calls.database(), () -> Optional.of(() -> connection)));
   }
 
   /** Adds a run with an empty payload that is due now, and returns its random key. */

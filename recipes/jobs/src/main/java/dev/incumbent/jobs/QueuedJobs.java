@@ -40,7 +40,7 @@ final class QueuedJobs {
 
   JobQueue queue() {
     database.requireUsable();
-    return JobQueue.of(database.calls());
+    return JobQueue.of(database);
   }
 
   QueueDatabase database() {

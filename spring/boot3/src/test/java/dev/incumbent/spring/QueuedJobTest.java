@@ -116,20 +116,22 @@ class QueuedJobTest {
     }
   }
 
+  private Replica startWithoutAutocommit(Class<?> transactions) {
+    return Replica.start(
+        List.of(Caller.class, transactions),
+        "a",
+        url,
+        Replica.NO_COORDINATOR,
+        "spring.datasource.hikari.auto-commit=false",
+        "spring.datasource.hikari.maximum-pool-size=2",
+        "spring.datasource.hikari.connection-timeout=5000");
+  }
+
   /** Without autocommit, the pool rolls back whatever a listener leaves on the connection. */
   @ParameterizedTest
   @ValueSource(classes = {ClusterJobTest.Jdbc.class, PostgresTest.Jpa.class})
   void q1_noCallVanishesOrCommitsApartFromItsTransaction(Class<?> transactions) {
-    List<Class<?>> beans = List.of(Caller.class, transactions);
-    try (Replica replica =
-        Replica.start(
-            beans,
-            "a",
-            url,
-            Replica.NO_COORDINATOR,
-            "spring.datasource.hikari.auto-commit=false",
-            "spring.datasource.hikari.maximum-pool-size=2",
-            "spring.datasource.hikari.connection-timeout=5000")) {
+    try (Replica replica = startWithoutAutocommit(transactions)) {
       assertThat(keys()).as("the table exists before the first call").isEmpty();
       JobQueue queue = replica.bean(JobQueue.class);
       Consumer<String> add = key -> queue.enqueueOrReplace("later", key);

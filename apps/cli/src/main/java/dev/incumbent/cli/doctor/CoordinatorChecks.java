@@ -3,7 +3,7 @@ package dev.incumbent.cli.doctor;
 import dev.incumbent.cli.Waiting;
 import dev.incumbent.cli.doctor.Finding.Check;
 import dev.incumbent.cli.doctor.Finding.Grade;
-import dev.incumbent.cluster.members.ClusterMembers;
+import dev.incumbent.cli.server.OneCluster;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionView;
@@ -100,7 +100,7 @@ final class CoordinatorChecks {
   /** Replaces the earlier finding, which concerns only the first cluster that answered. */
   void checkOneCluster(String uri) throws InterruptedException {
     try {
-      ClusterMembers.of(uri).requireOneCluster();
+      OneCluster.require(uri);
     } catch (RejectedException e) {
       findings.accept(Finding.fail(Check.REACHABLE, cause(e), ""));
     }

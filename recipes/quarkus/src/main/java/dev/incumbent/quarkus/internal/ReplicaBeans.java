@@ -98,7 +98,7 @@ final class ReplicaBeans {
   @Singleton
   @DefaultBean
   JobQueue queue(QueueDatabase database) {
-    return JobQueue.of(database.calls());
+    return JobQueue.of(database);
   }
 
   private static void joinJta(QueueDatabase queue, QuarkusDatabase database) {

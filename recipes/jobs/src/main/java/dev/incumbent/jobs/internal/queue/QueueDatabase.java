@@ -57,11 +57,11 @@ public final class QueueDatabase {
     transactions = QueueTransactions.plain(callers);
   }
 
-  public QueueCalls calls() {
-    return new QueueCalls(this, transactions);
+  public QueueTransactions transactions() {
+    return transactions;
   }
 
-  /** Lets later {@link #calls} join a framework's transactions. */
+  /** Lets later calls join a framework's transactions. */
   public void joinThrough(QueueTransactions framework) {
     transactions = framework;
   }

@@ -74,7 +74,7 @@ public final class ClusterJobRegistrar implements SmartLifecycle, CampaignPartic
   /** Prepares the table at startup. A first call would need a second connection for that. */
   public JobQueue adopt(QueueDatabase injected) {
     queue = Optional.of(injected);
-    return JobQueue.of(injected.calls());
+    return JobQueue.of(injected);
   }
 
   @Override
