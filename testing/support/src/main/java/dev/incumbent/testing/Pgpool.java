@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Pgpool-II in front of one PostgreSQL server. */
+/** Pgpool-II in front of a PostgreSQL server. */
 public final class Pgpool implements AutoCloseable {
   private static final String SETTINGS =
       """
@@ -27,6 +27,14 @@ public final class Pgpool implements AutoCloseable {
       failover_on_backend_shutdown = %4$s
       """;
 
+  private static final String STANDBY =
+      """
+      backend_weight0 = 0
+      backend_hostname1 = '127.0.0.1'
+      backend_port1 = %s
+      backend_weight1 = 1
+      """;
+
   private final Process process;
   private final String url;
 
@@ -38,8 +46,19 @@ public final class Pgpool implements AutoCloseable {
   /** Starts it with {@code failover_on_backend_shutdown} set to {@code on} or {@code off}. */
   public static Pgpool start(PostgresServer server, Path directory, String failover)
       throws IOException {
+    return start(server, directory, failover, "");
+  }
+
+  /** Starts it with a standby that receives every query which it can balance. */
+  public static Pgpool balancing(PostgresServer primary, PostgresServer standby, Path directory)
+      throws IOException {
+    return start(primary, directory, "off", STANDBY.formatted(standby.port()));
+  }
+
+  private static Pgpool start(PostgresServer server, Path directory, String failover, String more)
+      throws IOException {
     int port = Ports.free();
-    String settings = SETTINGS.formatted(server.port(), port, directory, failover);
+    String settings = SETTINGS.formatted(server.port(), port, directory, failover) + more;
     Path file = Files.writeString(directory.resolve("pgpool.conf"), settings);
     Path users = Files.createFile(directory.resolve("pcp.conf"));
     String program = ServerProgram.PGPOOL.path().toString();

@@ -46,9 +46,9 @@
  * handle. On MySQL and MariaDB, an autocommit statement with warnings adds one.
  *
  * <p>A task's check on PostgreSQL takes two more round trips on a connection's first use, with
- * several leaderships, in JTA, through an untested wrapper, and with the driver's {@code autosave},
- * {@code preferQueryMode=simple} or {@code prepareThreshold=-1}. Otherwise it runs in a
- * subtransaction, which uses a second transaction id if the task has written.
+ * several leaderships, in JTA, behind Pgpool-II, through an untested wrapper, and with the driver's
+ * {@code autosave}, {@code preferQueryMode=simple} or {@code prepareThreshold=-1}. Otherwise it
+ * runs in a subtransaction, which uses a second transaction id if the task has written.
  *
  * <p>In autocommit mode, a batch, a statement other than {@code SELECT}, {@code INSERT}, {@code
  * UPDATE}, {@code DELETE} and {@code REPLACE}, or one that starts with a comment costs two in all

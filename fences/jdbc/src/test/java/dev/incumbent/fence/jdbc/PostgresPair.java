@@ -1,7 +1,10 @@
 package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.fence.jdbc.internal.drivers.UnnamedStatements;
+import dev.incumbent.testing.Pgpool;
 import dev.incumbent.testing.PostgresServer;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -64,6 +67,10 @@ final class PostgresPair implements Database {
   String urlOfBoth() {
     return "jdbc:postgresql://127.0.0.1:%s,127.0.0.1:%s/postgres"
         .formatted(standby.port(), primary.port());
+  }
+
+  Pgpool startPgpool(Path directory) throws IOException {
+    return Pgpool.balancing(primary, standby, directory);
   }
 
   DataSource standby() {

@@ -60,6 +60,9 @@ final class PostgresTaskCommitTest {
     lead(5);
     connection = scene.dataSource().getConnection();
     run("SELECT 1");
+    if (setting.isEmpty()) {
+      Await.until("the background probe finds no Pgpool-II", () -> run("SELECT 1") == 2);
+    }
   }
 
   private void lead(long token) throws InterruptedException {
@@ -84,6 +87,30 @@ final class PostgresTaskCommitTest {
     }
     assertThat(commit(insertOf("in a transaction"))).isEqualTo(2);
     assertThat(scene.entries()).hasSize(9);
+  }
+
+  @Test
+  void needsTwoRoundTripsIfClaimsShareTheDataSource() throws Exception {
+    open();
+    connection.close();
+    scene = FencedScene.created(database, FencedDataSource.builder(pool));
+    lead(5);
+    connection = scene.dataSource().getConnection();
+    run("SELECT 1");
+
+    assertThat(run(insertOf("alone"))).isEqualTo(2);
+  }
+
+  /** The rollback would not reach the driver, and the pool would lend an open transaction. */
+  @Test
+  void aSavepointRepeatsTheRefusal() throws Exception {
+    open();
+    scene.claim(6);
+    assertThatThrownBy(() -> commit(insertOf("stale"))).isInstanceOf(StaleTokenException.class);
+
+    assertThatThrownBy(connection::setSavepoint).isInstanceOf(StaleTokenException.class);
+    connection.rollback();
+    connection.setReadOnly(true);
   }
 
   /** A job's retry would repeat a payment that was not reported. */

@@ -119,9 +119,13 @@ public final class FencedTransaction {
     return check.holdForTask(connection, writer, lock);
   }
 
-  /** See {@link FenceDialect#tryCommitForTask}. */
+  /**
+   * See {@link FenceDialect#tryCommitForTask}. Pgpool-II can commit on a standby although the check
+   * has failed on the primary, and then ends the session.
+   */
   public boolean tryCommitForTask(Connection connection, Wrapper caller) throws SQLException {
-    return dialects.of(connection).tryCommitForTask(connection, config.scope(), writer, caller);
+    return database.survey().isWithoutPgpool(connection)
+        && dialects.of(connection).tryCommitForTask(connection, config.scope(), writer, caller);
   }
 
   /** The check of a streamed query, whose snapshot it starts. */

@@ -158,6 +158,11 @@ public final class ClaimSurvey {
     return pgpool.isEmpty() || pgpool.get().findDetaches(writes).isPresent();
   }
 
+  /** See {@link WriterPoolProbe#isWithoutPgpool}. */
+  public boolean isWithoutPgpool(Connection writes) throws SQLException {
+    return writers.isWithoutPgpool(writes);
+  }
+
   private void startRefresh() {
     if (refreshing.compareAndSet(false, true)
         && !HelperThreads.tryExecute(threads, this::refreshReach)) {

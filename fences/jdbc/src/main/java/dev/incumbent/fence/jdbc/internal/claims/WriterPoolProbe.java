@@ -43,6 +43,13 @@ final class WriterPoolProbe {
     return probe.known().orElse(false);
   }
 
+  /** Whether the writers are known to reach their database without Pgpool-II. */
+  boolean isWithoutPgpool(Connection writes) throws SQLException {
+    return config.claims() == config.writes()
+        ? dialects.of(writes).findPgpool().filter(PgpoolProbe::isAbsent).isPresent()
+        : probe.isAbsent();
+  }
+
   /** Uses a writer's connection, or another one in the background if its transaction has begun. */
   void inspect(Connection writes) throws SQLException {
     if (isDue()

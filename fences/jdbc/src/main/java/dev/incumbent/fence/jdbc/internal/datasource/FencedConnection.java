@@ -258,6 +258,7 @@ public final class FencedConnection {
       throw refused(
           "a leader's savepoint", "in autocommit mode", "a savepoint within a transaction");
     }
+    transaction.requireNotRefused();
     // A rollback to a savepoint that is older than the lock would release the lock.
     transaction.enter(writer);
     Object savepoint = Objects.requireNonNull(pass(target, method, args));

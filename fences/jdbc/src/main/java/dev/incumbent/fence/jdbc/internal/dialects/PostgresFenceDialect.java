@@ -386,7 +386,10 @@ public final class PostgresFenceDialect implements FenceDialect {
         throw e;
       }
       checksWithCommit.compute(driver, (_, _) -> NO_BUCKETS.equals(e.getSQLState()) ? null : false);
-      UnnamedStatements.execute(connection, "ROLLBACK TO incumbent_task; RELEASE incumbent_task");
+      // Otherwise a wrapper, such as a SQL filter, has rejected the script.
+      if (PostgresDriver.hasFailed(connection)) {
+        UnnamedStatements.execute(connection, "ROLLBACK TO incumbent_task; RELEASE incumbent_task");
+      }
       return false;
     }
   }

@@ -25,6 +25,12 @@ public final class PgpoolProbe {
   private static final String CANCELLED = "57014";
 
   private volatile Optional<Boolean> detaches = Optional.empty();
+  private volatile boolean isAbsent;
+
+  /** Whether an earlier probe has found no Pgpool-II. */
+  public boolean isAbsent() {
+    return isAbsent;
+  }
 
   /** The result of an earlier probe. */
   public Optional<Boolean> known() {
@@ -49,6 +55,7 @@ public final class PgpoolProbe {
     String port = Integer.toString(DriverConnections.localPort(connection));
     if (isInTransaction.isEmpty()
         || port.equals(PostgresDriver.querySimply(connection, "SELECT inet_client_port()"))) {
+      isAbsent = true;
       detaches = Optional.of(false);
     } else if (!isInTransaction.get()) {
       ask(connection);
@@ -66,7 +73,8 @@ public final class PgpoolProbe {
         throw e;
       }
       // Before 4.3, Pgpool-II lacks the setting and always detaches. Its error has no own code.
-      detaches = Optional.of(String.valueOf(e.getMessage()).contains("config variable"));
+      isAbsent = !String.valueOf(e.getMessage()).contains("config variable");
+      detaches = Optional.of(!isAbsent);
     }
   }
 }

@@ -37,6 +37,12 @@ public final class PostgresDriver {
     return !SqlStates.isConnectionLost(error) && findIsInTransaction(connection).orElse(false);
   }
 
+  /** Whether an error of the server has aborted the open transaction. */
+  public static boolean hasFailed(Connection connection) {
+    BaseConnection driver = find(connection);
+    return driver != null && driver.getTransactionState() == TransactionState.FAILED;
+  }
+
   /**
    * Whether a transaction is open, and a savepoint at the start of a script would survive an error
    * in it. The driver must not roll back by itself, send the rest of the script after the error, or

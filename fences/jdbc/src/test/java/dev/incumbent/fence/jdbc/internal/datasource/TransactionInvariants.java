@@ -28,9 +28,7 @@ public final class TransactionInvariants {
     require(
         writer == null || !transaction.session().isBegunByCommand(), "no BEGIN is fenced", after);
     require(!transaction.isHeld() || isInTransaction, "a lock has a transaction", after);
-    // After a task's refusal, a savepoint can start an empty transaction.
-    boolean isLeaderRefused = transaction.isRefused() && transaction.writer() != null;
-    require(!isLeaderRefused || !isInTransaction, "a refusal has rolled back", after);
+    require(!transaction.isRefused() || !isInTransaction, "a refusal has rolled back", after);
     require(
         !transaction.session().demarcation().isOfFence(),
         "the fence's own transaction has ended",
