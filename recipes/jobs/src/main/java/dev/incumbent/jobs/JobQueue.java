@@ -158,9 +158,9 @@ public final class JobQueue {
   }
 
   /**
-   * Deletes the key's run or schedule. Once that has committed, a running transactional attempt
-   * cannot commit, and any attempt is interrupted at its replica's next poll. A handler that
-   * cancels its own key finishes its run. Earlier runs of the key that have failed stay.
+   * Deletes the key's run or schedule, and its failed runs. Once that has committed, a running
+   * transactional attempt cannot commit, and any attempt is interrupted at its replica's next poll.
+   * A handler that cancels its own key finishes its run.
    *
    * @return false if the key has no row
    */

@@ -107,14 +107,19 @@ public final class QueueStore {
   }
 
   /**
-   * Like {@link #retryFailed} for one key, whose waiting row also becomes due. A schedule's next
-   * instant stays as it is.
+   * Like {@link #retryFailed} for one key. If that has no failed row, its waiting row becomes due,
+   * unless it is a schedule's next instant.
    *
    * @return how many rows have become due
    */
   public int runNow(String job, String key) {
     var _ = JobQueue.id(job, key);
-    return write(job, it -> (it.advance(job, key) ? 1 : 0) + it.retry(job, Optional.of(key)));
+    return write(
+        job,
+        it -> {
+          int failed = it.retry(job, Optional.of(key));
+          return failed == 0 && it.advance(job, key) ? 1 : failed;
+        });
   }
 
   /**
@@ -127,8 +132,8 @@ public final class QueueStore {
     return write(job, it -> it.deleteFailed(job, key));
   }
 
-  /** See {@link JobQueue#cancel}. */
-  public boolean cancel(String job, String key) {
+  /** Like {@link JobQueue#cancel}. Returns how many rows it has deleted. */
+  public int cancel(String job, String key) {
     var _ = JobQueue.id(job, key);
     return write(job, it -> it.delete(job, key));
   }

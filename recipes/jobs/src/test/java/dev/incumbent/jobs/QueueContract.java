@@ -277,7 +277,9 @@ abstract class QueueContract extends JobsFixture {
 
     assertThat(awaitState(jobs.queue(), "bad", State.FAILED).detail()).contains("parse [payload]");
     Await.answer(jobs.drain());
-    assertThat(lines).anyMatch(it -> it.contains("'good'")).noneMatch(it -> it.contains("card 4"));
+    assertThat(lines)
+        .anyMatch(it -> it.contains("2 rows run singly"))
+        .noneMatch(it -> it.contains("card 4"));
   }
 
   @Test
@@ -365,6 +367,30 @@ abstract class QueueContract extends JobsFixture {
         .containsExactlyInAnyOrder(year - 1, year);
     assertThat(store.cancelFailed("pay", "tenant")).isEqualTo(2);
     assertThat(awaitState(jobs.queue(), "tenant", State.WAITING).scheduledFor()).isInTheFuture();
+  }
+
+  @Test
+  void q2_cancelAlsoDeletesTheKeysFailedRuns() throws Exception {
+    Jobs jobs = worker("a");
+    JobQueue queue = jobs.queue();
+    jobs.handleTransactional(
+        PAY.maxAttempts(1),
+        (_, _) -> {
+          throw new IllegalStateException("declined");
+        });
+    for (String key : List.of("by caller", "by operator")) {
+      queue.enqueueOrReplace("pay", key, "old");
+      var _ = awaitState(queue, key, State.FAILED);
+      queue.enqueueOrReplace("pay", key, "new", LATER);
+    }
+    QueueStore store = jobs.store().queue();
+    assertThat(store.pause("pay")).isTrue();
+    assertThat(store.runNow("pay", "by operator")).as("the newer run keeps its time").isOne();
+
+    assertThat(queue.cancel("pay", "by caller")).isTrue();
+    assertThat(store.cancel("pay", "by operator")).isEqualTo(2);
+
+    assertThat(keys()).isEmpty();
   }
 
   @Test

@@ -116,6 +116,23 @@ class QueuedJobTest {
     }
   }
 
+  @Test
+  void aHandlersLockSurroundsItsTransaction() {
+    try (Replica replica =
+        Replica.start(List.of(Locked.class, ClusterJobTest.Jdbc.class), "a", url)) {
+      JobQueue queue = replica.bean(JobQueue.class);
+      in(
+          replica,
+          Propagation.REQUIRED,
+          true,
+          () -> List.of(1, 2, 3).forEach(_ -> queue.enqueue("locked", "7")));
+
+      Replica.await(() -> entries().size() == 3, "all rows have run");
+
+      assertThat(entries()).containsExactlyInAnyOrder("0", "1", "2");
+    }
+  }
+
   private Replica startWithoutAutocommit(Class<?> transactions) {
     return Replica.start(
         List.of(Caller.class, transactions),
@@ -269,6 +286,17 @@ class QueuedJobTest {
   void aBatchWithoutATransactionFailsTheStart() {
     assertThatThrownBy(() -> Replica.start(List.of(LooseBatch.class), "a", url).close())
         .hasStackTraceContaining("@QueuedJob on LooseBatch.run(): A batch must commit as a whole.");
+  }
+
+  static class Locked {
+    @Autowired JdbcTemplate jdbc;
+
+    @QueuedJob(name = "locked")
+    @ClusterLock(name = "account", key = "#run.payload()")
+    @Transactional
+    void run(JobRun run) {
+      jdbc.update("INSERT INTO entry SELECT COUNT(*) FROM entry");
+    }
   }
 
   static class LooseBatch {

@@ -223,8 +223,7 @@ public final class JobsCommand {
     @Option(
         names = "--key",
         paramLabel = "KEY",
-        description =
-            "Delete this key's run or schedule from a queued job. The failed rows of its earlier runs stay.")
+        description = "Delete this key's run or schedule, and its failed rows, from a queued job.")
     private @Nullable String key;
 
     @Option(names = "--failed", description = "With --key, delete only the key's failed rows.")

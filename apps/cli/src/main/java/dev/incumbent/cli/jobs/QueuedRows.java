@@ -44,8 +44,8 @@ record QueuedRows(JobDatabase database, String job, Output output) {
   void cancel(String key, boolean onlyFailed) {
     QueueInfo _ = database.read(it -> it.queue().get(job));
     int rows =
-        database.write(it ->
-            onlyFailed ? it.queue().cancelFailed(job, key) : it.queue().cancel(job, key) ? 1 : 0);
+        database.write(
+            it -> onlyFailed ? it.queue().cancelFailed(job, key) : it.queue().cancel(job, key));
     print(Optional.of(key), rows, "cancelled");
     if (rows == 0 && !onlyFailed) {
       output.aside("to delete the failed rows of its earlier runs, add --failed");

@@ -342,6 +342,10 @@ final class QueueAttempt {
     rows.values().stream()
         .filter(it -> !stored.containsKey(it.id()))
         .forEach(host.reporter()::gone);
+    if (isSuperseded) {
+      // On MySQL, the completion has locked the key's new row, so a claim may have skipped it.
+      new LocalWorkers.WakeUp(handler.name(), 0).run();
+    }
     if (cause.end() != End.NOT_STARTED) {
       report(stored.keySet(), outcomes, error);
     }
@@ -350,8 +354,13 @@ final class QueueAttempt {
   private void report(
       Set<RowId> ids, Function<QueueRow, Outcome> outcomes, @Nullable Throwable error) {
     Throwable shown = QueueReporter.shown(error, rows.values());
+    Outcome first = outcomes.apply(rows.values().iterator().next());
+    boolean isSplit = rows.size() > 1 && first.state() == RunState.RETRYING;
+    if (isSplit) {
+      host.reporter().split(handler, rows.size(), first.run().detail(), shown);
+    }
     for (QueueRow row : rows.values()) {
-      if (ids.contains(row.id())) {
+      if (ids.contains(row.id()) && !isSplit) {
         host.reporter().report(handler, row, outcomes.apply(row), age(), error, shown);
       }
     }

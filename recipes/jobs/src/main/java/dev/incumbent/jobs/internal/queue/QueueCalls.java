@@ -23,6 +23,9 @@ import dev.incumbent.spi.Secrets;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -111,13 +114,18 @@ public record QueueCalls(QueueDatabase database, QueueTransactions transactions)
                       ? addOrLock(table, place, id, Run.fresh(randomId(), "", 0), null, null, false)
                       : find(table, place, id, true))
                   .map(Locked::row);
-          if (stored.isPresent() || adds) {
-            Optional<QueueRow> own =
-                stored.filter(
-                    it -> it.claim() != null && LocalWorkers.RUNNING.get().contains(Held.of(it)));
-            table.write(Map.of(id, own.map(QueuePlan::cancelledByItself).orElse(Change.DELETE)));
+          // After the lock, because a worker copies a failed run aside under it.
+          List<QueueRow> rows = new ArrayList<>(table.findAside(id));
+          stored.ifPresent(rows::add);
+          Map<RowId, Change> changes =
+              new LinkedHashMap<>(adds ? Map.of(id, Change.DELETE) : Map.of());
+          for (QueueRow row : rows) {
+            boolean isOwn =
+                row.claim() != null && LocalWorkers.RUNNING.get().contains(Held.of(row));
+            changes.put(row.id(), isOwn ? QueuePlan.cancelledByItself(row) : Change.DELETE);
           }
-          return stored.isPresent();
+          table.write(changes);
+          return !rows.isEmpty();
         });
   }
 

@@ -196,9 +196,13 @@ public record QueueNames(QueueSql sql, Connection connection) {
     return sql.update(connection, "{delete}" + whereFailed(Optional.of(key)), List.of(job, key));
   }
 
-  public boolean delete(String job, String key) throws SQLException {
-    String delete = "{delete} WHERE job_key = ? AND job = ? AND aside = 0";
-    return sql.update(connection, delete, List.of(key, job)) > 0;
+  public int delete(String job, String key) throws SQLException {
+    String delete = "{delete} WHERE job_key = ? AND job = ? AND aside >= 0";
+    int rows = sql.update(connection, delete, List.of(key, job));
+    // The first has waited for a worker that was copying a failed run aside, if there was one.
+    return rows == 0
+        ? 0
+        : rows + sql.update(connection, delete.replace(">=", ">"), List.of(key, job));
   }
 
   /** With a key, the condition must not let PostgreSQL choose the index of all failed rows. */

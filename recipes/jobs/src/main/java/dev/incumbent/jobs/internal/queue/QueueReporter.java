@@ -100,6 +100,12 @@ record QueueReporter(String runner, JobListener listener, ShutdownSafeLog log) {
     return "'" + key.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?").replace("'", "'\\''") + "'";
   }
 
+  /** Only the rows' single attempts can show which of them is at fault. */
+  void split(QueueHandler handler, int rows, String why, @Nullable Throwable shown) {
+    String message = "A batch of queued job '%s' has rolled back, so its %s rows run singly: %s";
+    log.log(Level.WARNING, message.formatted(handler.name(), rows, why), shown);
+  }
+
   void gone(QueueRow row) {
     String message =
         "Queued job %s was cancelled or has lost its claim, and its attempt has ended.";

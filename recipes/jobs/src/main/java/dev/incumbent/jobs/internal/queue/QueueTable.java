@@ -155,6 +155,13 @@ public record QueueTable(QueueSql sql, Connection connection, String addresses) 
         .findFirst();
   }
 
+  /** The key's failed runs that were copied aside. It locks nothing. */
+  List<QueueRow> findAside(RowId id) throws SQLException {
+    String query =
+        "SELECT " + COLUMNS + " FROM {table} {by key} WHERE job_key = ? AND job = ? AND aside > 0";
+    return sql.query(connection, query, QueueTable::read, List.of(id.key(), id.job()));
+  }
+
   long now() throws SQLException {
     return sql.query(connection, "SELECT {now}", it -> it.getLong(1), List.of()).getFirst();
   }

@@ -63,7 +63,7 @@ final class QueueInvariants {
   void committed(QueueRow row, long claimedAt) {
     require(committed.add(runOf(row)), "Q-2: committed twice", row);
     require(
-        claimedAt > cancelledAt.getOrDefault(row.id(), 0L),
+        claimedAt > cancelledAt.getOrDefault(keyOf(row), 0L),
         "Q-2: committed after its cancellation",
         row);
     settled(row, claimedAt);

@@ -116,8 +116,7 @@ final class QueueSimulation {
       endCall();
     }
     for (QueueRow row : List.copyOf(table.rows.values())) {
-      while (row.repeat() != null
-          && !tryCall(row.id(), Change.DELETE, () -> invariants.cancelled(row.id()))) {
+      while (row.repeat() != null && !tryCancel(row.id())) {
         work();
       }
     }
@@ -188,7 +187,7 @@ final class QueueSimulation {
         new RowId(job, repeats ? "tenant" : "key " + random.nextInt(random.nextBoolean() ? 2 : 50));
     QueueRow stored = table.rows.get(id);
     if (random.nextInt(6) == 0) {
-      var _ = tryCall(id, Change.DELETE, () -> invariants.cancelled(id));
+      var _ = tryCancel(id);
       return;
     }
     boolean isSame = stored != null && random.nextInt(3) == 0;
@@ -200,6 +199,19 @@ final class QueueSimulation {
                 id, randomId(), payload, now + Math.max(0, random.nextInt(-2_000, 2_000)), now);
     Change change = stored == null ? Change.to(fresh) : QueuePlan.replaced(stored, fresh);
     var _ = tryCall(id, change, repeats ? () -> {} : () -> invariants.enqueued(id, payload));
+  }
+
+  private boolean tryCancel(RowId id) {
+    List<RowId> all =
+        table.rows.keySet().stream()
+            .filter(it -> it.job().equals(id.job()) && it.key().equals(id.key()))
+            .toList();
+    if (all.stream().anyMatch(table::isLocked)
+        || !tryCall(id, Change.DELETE, () -> invariants.cancelled(id))) {
+      return false;
+    }
+    all.forEach(it -> calls.getLast().transaction().writes.put(it, Change.DELETE));
+    return true;
   }
 
   /** Returns false if the call would wait for a lock. */
