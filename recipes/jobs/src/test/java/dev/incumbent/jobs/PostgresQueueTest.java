@@ -3,12 +3,14 @@ package dev.incumbent.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.Incumbent;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import java.sql.SQLException;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
@@ -103,6 +105,31 @@ class PostgresQueueTest extends ConcurrentQueueContract {
 
     Await.until(() -> effects().contains("second"));
     assertThat(keys()).isEmpty();
+  }
+
+  /** As on a read-only database, where each poll succeeds. */
+  @Test
+  void l6_claimsThatKeepFailingStayReported() throws Exception {
+    Incumbent incumbent = Incumbent.connect(coordinator.uri());
+    Jobs jobs = replica("a", incumbent, database(), it -> it.clock(JobTable.clockOf(dialect)));
+    jobs.queue().enqueue("pay", "late");
+    execute(
+        "CREATE SEQUENCE claims; CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS"
+            + " $$ BEGIN PERFORM nextval('claims'), pg_sleep(0.2); RAISE 'refused'; END $$;"
+            + " CREATE TRIGGER refuse BEFORE UPDATE ON incumbent_queue EXECUTE FUNCTION refuse()");
+    jobs.handleTransactional(PAY, WRITE);
+    Await.until(() -> incumbent.coordinator().problems().toString().contains("refused"));
+
+    List<Boolean> reported = new ArrayList<>();
+    Await.until(() -> {
+      reported.add(incumbent.coordinator().problems().toString().contains("refused"));
+      return !column("SELECT 1 FROM claims WHERE last_value > 4").isEmpty();
+    });
+    assertThat(reported).containsOnly(true);
+
+    execute("DROP TRIGGER refuse ON incumbent_queue");
+    awaitEmpty();
+    Await.until(() -> incumbent.coordinator().problems().isEmpty());
   }
 
   private void runRows(JobQueue queue) throws SQLException {

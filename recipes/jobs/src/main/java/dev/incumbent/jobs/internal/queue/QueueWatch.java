@@ -32,6 +32,7 @@ final class QueueWatch {
   private final Map<String, QueueInfo> counts = new ConcurrentHashMap<>();
   private final Map<String, String> refusals = new ConcurrentHashMap<>();
   private volatile Optional<String> error = Optional.empty();
+  private boolean hasFailedSincePoll;
 
   QueueWatch(Map<String, QueueHandler> handlers, Set<QueueAttempt> attempts) {
     this.handlers = handlers;
@@ -66,10 +67,14 @@ final class QueueWatch {
       LOG.log(Level.WARNING, detail);
     }
     error = Optional.of(detail);
+    hasFailedSincePoll = true;
   }
 
+  /** A poll has succeeded. That alone proves little: on a read-only database, only claims fail. */
   void recovered() {
-    if (error.isPresent()) {
+    if (hasFailedSincePoll) {
+      hasFailedSincePoll = false;
+    } else if (error.isPresent()) {
       error = Optional.empty();
       LOG.log(Level.INFO, "The queue's table is available again.");
     }
