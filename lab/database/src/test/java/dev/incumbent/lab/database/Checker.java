@@ -90,8 +90,8 @@ final class Checker {
   }
 
   /** Every acknowledged commit is in the ledger. */
-  static List<String> durability(List<Entry> committed, List<Entry> ledger) {
-    Set<Entry> kept = Set.copyOf(ledger);
+  static <T> List<String> durability(List<T> committed, List<T> ledger) {
+    Set<T> kept = Set.copyOf(ledger);
     return committed.stream().filter(it -> !kept.contains(it)).map(it -> "lost: " + it).toList();
   }
 

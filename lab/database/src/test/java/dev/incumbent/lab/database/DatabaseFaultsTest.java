@@ -57,6 +57,7 @@ class DatabaseFaultsTest {
       for (Step step : steps) {
         run.apply(step, random);
       }
+      run.drainQueue();
       assertThat(run.violations()).isEmpty();
     }
   }

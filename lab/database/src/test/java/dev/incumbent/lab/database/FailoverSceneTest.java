@@ -21,6 +21,7 @@ class FailoverSceneTest {
       FaultRun run = new FaultRun(deployment);
 
       run.apply(new Step(List.of(Fault.CRASH), Duration.ZERO), new Random(0));
+      run.drainQueue();
 
       assertThat(run.violations()).isEmpty();
     }

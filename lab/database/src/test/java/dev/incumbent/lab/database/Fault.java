@@ -40,6 +40,7 @@ enum Fault {
   FULL_DISK,
   LOCKED_LEDGER,
   LOCKED_INCUMBENT_TABLE,
+  LOCKED_QUEUE,
   /** The pools get a new user, and the old one is dropped. */
   ROTATED_USER,
   /** Requests hold all connections of one replica, or of all. */
@@ -90,6 +91,7 @@ enum Fault {
       case FULL_DISK -> between(database::fillDisk, database::freeDisk);
       case LOCKED_LEDGER -> lock(database, "ledger");
       case LOCKED_INCUMBENT_TABLE -> lock(database, incumbentTable(deployment.setup, random));
+      case LOCKED_QUEUE -> lock(database, "incumbent_queue");
       case ROTATED_USER -> rotateUser(deployment);
       case EXHAUSTED_POOL ->
           exhaustPools(random.nextBoolean() ? deployment.replicas : List.of(victim));

@@ -5,6 +5,8 @@ import dev.incumbent.lab.database.Ledger.Entry;
 import dev.incumbent.lab.database.Monitor.Report;
 import dev.incumbent.lab.database.Monitor.Sample;
 import dev.incumbent.lab.database.Plan.Step;
+import dev.incumbent.lab.database.QueueLedger.Write;
+import dev.incumbent.testing.Await;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
@@ -22,7 +24,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Applies faults to a deployment, checks the rules after each, and prints the recovery times. */
 final class FaultRun {
@@ -78,6 +82,7 @@ final class FaultRun {
     print(step.toString());
     samples.clear();
     int earlierCommits = monitor.committed().size();
+    int earlierWrites = monitor.queued().size();
     long startMillis = System.currentTimeMillis();
     Deque<Repair> repairs = new ArrayDeque<>();
     for (Fault fault : step.faults()) {
@@ -104,7 +109,46 @@ final class FaultRun {
     record(Checker.tokens(ledger.entries()));
     record(Checker.durability(durable, ledger.entries()));
     Shop.JOBS.forEach(job -> record(Checker.instants(job, ledger)));
+    List<Write> acknowledged =
+        monitor.queued().stream()
+            .skip(earlierWrites)
+            .filter(it -> !losesCommits || it.atMillis() > repairedMillis)
+            .toList();
+    QueueLedger queue =
+        awaitQueue(
+            RECOVER_WITHIN.plus(step.duration()), it -> QueueChecker.overdue(it, repairedMillis));
+    record(Checker.durability(acknowledged, queue.writes()));
     printTimes(startMillis, repairedMillis);
+  }
+
+  /** Checks snapshots of the queue until one has no leftovers, and returns the last. */
+  private QueueLedger awaitQueue(Duration limit, Function<QueueLedger, List<String>> leftovers)
+      throws Exception {
+    long deadline = System.currentTimeMillis() + limit.toMillis();
+    while (true) {
+      QueueLedger queue = QueueLedger.read(deployment.database);
+      record(QueueChecker.runs(queue));
+      List<String> found = leftovers.apply(queue);
+      if (found.isEmpty() || observe().atMillis() > deadline) {
+        record(found);
+        return queue;
+      }
+    }
+  }
+
+  /** Stops the orders, and waits until the queue has run them all. */
+  void drainQueue() throws Exception {
+    deployment.replicas.forEach(it -> it.process().say("close"));
+    Await.until(
+        "the last orders have returned",
+        () -> deployment.replicas.stream().allMatch(it -> monitor.hasClosed(it.process().name())));
+    QueueLedger queue =
+        awaitQueue(RECOVER_WITHIN, it -> QueueChecker.leftovers(it, System.currentTimeMillis()));
+    Map<String, Integer> counts = new TreeMap<>();
+    for (Write write : queue.writes()) {
+      counts.merge(write.job() + (write.effect() ? " runs" : " calls"), 1, Integer::sum);
+    }
+    print("the queue has " + counts);
   }
 
   /** Makes sure that the fault meets a record that only heartbeats renew. */
@@ -136,17 +180,24 @@ final class FaultRun {
         healthySince = sample.atMillis();
       }
       long recently = sample.atMillis() - 2 * Shop.JOB_PERIOD_MILLIS;
-      if (Checker.progress(monitor.committed(), Math.max(healthySince, recently)).isEmpty()) {
+      if (stalled(Math.max(healthySince, recently)).isEmpty()) {
         return;
       }
       if (sample.atMillis() > deadline) {
-        record(Checker.progress(monitor.committed(), recently));
+        record(stalled(recently));
         record(leftovers);
         deployment.dumpThreads();
         observe();
         throw new AssertionError("no recovery in " + limit.toSeconds() + " s: " + violations);
       }
     }
+  }
+
+  private List<String> stalled(long sinceMillis) {
+    return Stream.concat(
+            Checker.progress(monitor.committed(), sinceMillis).stream(),
+            QueueChecker.progress(monitor.queued(), sinceMillis).stream())
+        .toList();
   }
 
   private Sample observe() throws Exception {

@@ -3,6 +3,7 @@ package dev.incumbent.lab.database;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.lab.database.Ledger.Entry;
+import dev.incumbent.lab.database.QueueLedger.Write;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -51,6 +52,8 @@ final class Monitor {
   private final String alertRules = Files.readString(ALERTS);
   private final Queue<Entry> started = new ConcurrentLinkedQueue<>();
   private final Queue<Entry> committed = new ConcurrentLinkedQueue<>();
+  private final Queue<Write> queued = new ConcurrentLinkedQueue<>();
+  private final Queue<String> closed = new ConcurrentLinkedQueue<>();
   private final Map<String, Health> health = new ConcurrentSkipListMap<>();
   private final Queue<String> threadFailures = new ConcurrentLinkedQueue<>();
 
@@ -63,6 +66,8 @@ final class Monitor {
       switch (parts[0]) {
         case "started" -> started.add(ShopControl.JSON.readValue(parts[1], Entry.class));
         case "committed" -> committed.add(ShopControl.JSON.readValue(parts[1], Entry.class));
+        case "queued" -> queued.add(ShopControl.JSON.readValue(parts[1], Write.class));
+        case "closed" -> closed.add(process);
         case "health" ->
             health.put(
                 process,
@@ -94,6 +99,16 @@ final class Monitor {
   /** The calls whose commit the database has acknowledged. */
   List<Entry> committed() {
     return List.copyOf(committed);
+  }
+
+  /** The writes of the queue's callers and handlers whose commit it has acknowledged. */
+  List<Write> queued() {
+    return List.copyOf(queued);
+  }
+
+  /** Whether the replica has placed its last order. */
+  boolean hasClosed(String replica) {
+    return closed.contains(replica);
   }
 
   Sample sample() {

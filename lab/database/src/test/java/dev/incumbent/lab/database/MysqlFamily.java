@@ -37,7 +37,7 @@ abstract class MysqlFamily extends Database {
     this.program = program;
     this.options = List.of(options);
     primary = startServer();
-    execute(Ledger.TABLE);
+    execute(Ledger.TABLE, QueueLedger.TABLE);
     createUser(VIEWER, "SELECT");
   }
 

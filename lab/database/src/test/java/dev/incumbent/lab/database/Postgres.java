@@ -28,7 +28,8 @@ final class Postgres extends Database {
         "CREATE ROLE " + VIEWER + " LOGIN IN ROLE pg_read_all_data",
         "GRANT ALL ON SCHEMA public TO shop",
         "SET ROLE shop",
-        Ledger.TABLE);
+        Ledger.TABLE,
+        QueueLedger.TABLE);
   }
 
   @Override

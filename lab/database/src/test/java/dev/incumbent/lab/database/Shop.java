@@ -15,17 +15,17 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The application under test: one of each kind of work, with default settings. */
 @SpringBootConfiguration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @EnableScheduling
+@Import(Orders.class)
 public class Shop {
   static final String SERVICE = "relay";
   static final String TRANSACTIONAL_JOB = "job/billing";
@@ -42,7 +42,7 @@ public class Shop {
               IntStream.range(0, SHARDS).mapToObj(it -> GROUP + "/shard/" + it))
           .toList();
 
-  private static final String CRON = "*/" + JOB_PERIOD_MILLIS / 1_000 + " * * * * *";
+  static final String CRON = "*/" + JOB_PERIOD_MILLIS / 1_000 + " * * * * *";
 
   @Autowired private JdbcTemplate jdbc;
 
@@ -95,16 +95,6 @@ public class Shop {
     ShopControl.print("started", entry);
     jdbc.update(Ledger.INSERT, entry.work(), entry.token(), instant, replica, entry.atMillis());
     jdbc.execute("SELECT " + sleep + "(" + seconds + "), '" + entry.work() + "'");
-    if (TransactionSynchronizationManager.isActualTransactionActive()) {
-      TransactionSynchronizationManager.registerSynchronization(
-          new TransactionSynchronization() {
-            @Override
-            public void afterCommit() {
-              ShopControl.print("committed", entry);
-            }
-          });
-    } else {
-      ShopControl.print("committed", entry);
-    }
+    ShopControl.printAfterCommit("committed", entry);
   }
 }

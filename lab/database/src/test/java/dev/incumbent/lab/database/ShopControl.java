@@ -5,12 +5,18 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.lab.harness.StdinCommands;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
 import org.springframework.boot.actuate.health.HealthEndpoint;
 import org.springframework.context.ApplicationContext;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Runs inside a replica. It prints the health every second, and takes commands on stdin. */
+/**
+ * Runs inside a replica. Every second it prints the health and places an order, and it takes
+ * commands on stdin.
+ */
 final class ShopControl {
   static final ObjectMapper JSON = new ObjectMapper();
 
@@ -18,23 +24,56 @@ final class ShopControl {
 
   private final HealthEndpoint health;
   private final HikariDataSource pool;
+  private final Orders orders;
   private CountDownLatch released = new CountDownLatch(0);
+  private volatile boolean isOpen = true;
 
   ShopControl(ApplicationContext application) throws SQLException {
     health = application.getBean(HealthEndpoint.class);
     pool = application.getBean(DataSource.class).unwrap(HikariDataSource.class);
+    orders = application.getBean(Orders.class);
   }
 
   static void print(String kind, Object value) {
     System.out.println(kind + " " + JSON.valueToTree(value));
   }
 
+  static void printAfterCommit(String kind, Object value) {
+    if (TransactionSynchronizationManager.isActualTransactionActive()) {
+      TransactionSynchronizationManager.registerSynchronization(
+          new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+              print(kind, value);
+            }
+          });
+    } else {
+      print(kind, value);
+    }
+  }
+
   void serve() throws InterruptedException {
+    Thread.ofPlatform().name("orders").daemon().start(this::placeOrders);
     StdinCommands.readBeside(System.in, this::execute, () -> Runtime.getRuntime().halt(0));
     while (true) {
       print("health", health.healthForPath("incumbent"));
       Thread.sleep(1_000);
     }
+  }
+
+  /** Every fourth order rolls back. */
+  private void placeOrders() {
+    for (int i = 1; isOpen && !pool.isClosed(); i++) {
+      try {
+        Thread.sleep(1_000);
+        orders.place(UUID.randomUUID().toString(), i % 4 != 0);
+      } catch (RuntimeException e) {
+        print("no-order", e.toString());
+      } catch (InterruptedException _) {
+        return;
+      }
+    }
+    print("closed", "");
   }
 
   private void execute(String[] command) {
@@ -50,6 +89,7 @@ final class ShopControl {
           new Thread(() -> holdConnection(end), "slow-request").start();
         }
       }
+      case "close" -> isOpen = false;
       case "thread" -> startThread();
       case "release" -> released.countDown();
       default -> throw StdinCommands.unknown(command[0]);
