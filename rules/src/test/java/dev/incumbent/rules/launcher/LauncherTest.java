@@ -474,6 +474,7 @@ class LauncherTest {
     assertThat(checkout.run("bench", "handover", "--against=etcd").out()).contains(named);
     assertThat(checkout.run("bench", "jobs").out()).contains(named);
     assertThat(checkout.run("bench", "jobs-burst").out()).contains(named);
+    assertThat(checkout.run("bench", "queue").out()).contains(named);
     assertThat(checkout.run("jobs", "list").out()).doesNotContain(named);
     assertThat(checkout.run("status").out()).doesNotContain(named);
     assertThat(checkout.builds())

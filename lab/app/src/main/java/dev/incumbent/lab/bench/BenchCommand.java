@@ -21,6 +21,8 @@ import dev.incumbent.lab.bench.jobs.BurstReport;
 import dev.incumbent.lab.bench.jobs.JobsBenchmark;
 import dev.incumbent.lab.bench.jobs.JobsReport;
 import dev.incumbent.lab.bench.jobs.LatenessBenchmark;
+import dev.incumbent.lab.bench.jobs.QueueBenchmark;
+import dev.incumbent.lab.bench.jobs.QueueReport;
 import dev.incumbent.lab.bench.locks.LocksBenchmark;
 import dev.incumbent.lab.bench.locks.LocksReport;
 import dev.incumbent.lab.bench.peers.PeerSystems;
@@ -52,6 +54,7 @@ import picocli.CommandLine.Parameters;
       "'bench jobs' runs scheduled jobs under faults beside ShedLock and db-scheduler, on a "
           + "PostgreSQL that it starts.",
       "'bench jobs-burst' measures jobs that are due together, beside db-scheduler.",
+      "'bench queue' measures queued jobs, also under faults, beside db-scheduler.",
       "'bench locks' measures fenced locks, beside Spring Integration's and Curator's.",
       "'bench regions' measures three distant regions beside etcd. It requires root.",
       "Exits with 1 if a guarantee is violated. Run it on an otherwise idle machine."
@@ -82,7 +85,8 @@ public final class BenchCommand implements Callable<Integer> {
               + "'NAME=WORDS' with any of a jar, tls, and server JVM options that replace the "
               + "launcher's. For jobs: shedlock, db-scheduler, db-scheduler-tuned or none; "
               + "default: all. For jobs-burst: db-scheduler (the default), none, or the jar of "
-              + "another version of Incumbent. For locks: jdbc-lock-registry, curator, none, "
+              + "another version of Incumbent. For queue: db-scheduler (the default) or none. "
+              + "For locks: jdbc-lock-registry, curator, none, "
               + "or another version as incumbent.jar:incumbent-locks.jar; "
               + "default: both.")
   private List<String> against = List.of();
@@ -111,6 +115,7 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean lateness;
 
   @Mixin private final ScaleOptions scale = new ScaleOptions();
+  @Mixin private final QueueOptions queue = new QueueOptions();
 
   private final GlobalOptions options;
 
@@ -152,6 +157,9 @@ public final class BenchCommand implements Callable<Integer> {
     if (asShipped && !isRate) {
       throw CommandFailedException.badInput("--as-shipped is only for writes, cycles and renewals");
     }
+    if (queue.isGiven() && !name.equals(QueueBenchmark.NAME)) {
+      throw CommandFailedException.badInput("--rows and --cases are only for 'bench queue'");
+    }
     if (name.equals(JobsBenchmark.NAME)) {
       return measureJobs();
     }
@@ -167,6 +175,9 @@ public final class BenchCommand implements Callable<Integer> {
     }
     if (name.equals(BurstBenchmark.NAME)) {
       return measureBursts();
+    }
+    if (name.equals(QueueBenchmark.NAME)) {
+      return measureQueue();
     }
     if (name.equals(LocksBenchmark.NAME)) {
       return measureLocks();
@@ -252,6 +263,28 @@ public final class BenchCommand implements Callable<Integer> {
       JsonObject json = report.json();
       json.add("machine", machine.toJson());
       output.answer(() -> "\n" + machine + "\n" + report.verdict(), () -> json);
+      return report.violations().isEmpty() ? ExitCode.DONE : ExitCode.NO;
+    }
+  }
+
+  private int measureQueue() throws InterruptedException {
+    scale.rejectUnrelated(false, false);
+    if (tls) {
+      throw CommandFailedException.badInput(
+          "--tls is not for 'bench queue', which uses a database");
+    }
+    int runCount = requireRuns(3);
+    List<Integer> rows = queue.rows();
+    try (QueueBenchmark benchmark = new QueueBenchmark(against, PeerSystems.jar())) {
+      Thread cleanup = new Thread(benchmark::close, "bench-stop");
+      Runtime.getRuntime().addShutdownHook(cleanup);
+      MachineDescription machine = MachineDescription.now(benchmark.directory());
+      options.output().note("starting the replicas, and warming them up");
+      QueueReport report = benchmark.run(queue.cases(), rows, runCount, this::printTable);
+      Runtime.getRuntime().removeShutdownHook(cleanup);
+      JsonObject json = report.json();
+      json.add("machine", machine.toJson());
+      options.output().answer(() -> "\n" + machine + "\n" + report.verdict(), () -> json);
       return report.violations().isEmpty() ? ExitCode.DONE : ExitCode.NO;
     }
   }

@@ -17,6 +17,7 @@ import dev.incumbent.lab.bench.failover.PauseBenchmark;
 import dev.incumbent.lab.bench.failover.ServerFault;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark;
 import dev.incumbent.lab.bench.jobs.JobsBenchmark;
+import dev.incumbent.lab.bench.jobs.QueueBenchmark;
 import dev.incumbent.lab.bench.locks.LocksBenchmark;
 import dev.incumbent.lab.bench.regions.RegionsBenchmark;
 import dev.incumbent.lab.bench.scale.MassAcquireBenchmark;
@@ -323,6 +324,7 @@ public final class Benchmarks {
             Stream.of(
                 JobsBenchmark.NAME,
                 BurstBenchmark.NAME,
+                QueueBenchmark.NAME,
                 LocksBenchmark.NAME,
                 RegionsBenchmark.NAME))
         .toList();

@@ -129,6 +129,11 @@ class BenchCommandTest {
           jobs-burst --mariadb --against db-scheduler | allowed none
           shards --mariadb | only for 'bench jobs-burst'
           jobs-burst | db-scheduler is not built
+          queue | db-scheduler is not built
+          queue --against shedlock | allowed db-scheduler, none
+          queue --rows 200,5 | allowed 10 to 100000
+          queue --count 5 | only for 'bench jobs-burst'
+          jobs --cases kill | only for 'bench queue'
           locks --runs 0 | expected 1 to 50
           locks --against etcd | allowed jdbc-lock-registry, curator, none or
           locks --latency 1s | is out of range
