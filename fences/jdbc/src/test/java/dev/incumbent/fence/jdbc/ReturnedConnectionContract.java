@@ -206,7 +206,12 @@ abstract class ReturnedConnectionContract {
     busy.awaitEndOfSession();
     Await.until("the blocked call has returned", call::isDone);
     assertThatThrownBy(call::get).hasCauseInstanceOf(SQLException.class);
-    database().run(database().endSession(blocked.session));
+    try {
+      database().run(database().endSession(blocked.session));
+    } catch (SQLException _) {
+      // The server has noticed the closed socket first.
+      blocked.awaitEndOfSession();
+    }
   }
 
   @Test
