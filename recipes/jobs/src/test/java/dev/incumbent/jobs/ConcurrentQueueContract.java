@@ -220,4 +220,28 @@ abstract class ConcurrentQueueContract extends QueueContract {
     }
     assertThat(keys()).isEmpty();
   }
+
+  /** By default, a transaction on MySQL keeps the snapshot of its first read. */
+  @Test
+  void q2_cancelDeletesARunThatFailedAfterItsCallersFirstRead() throws Exception {
+    Jobs jobs = worker("a");
+    JobQueue queue = jobs.queue();
+    queue.enqueueOrReplace("pay", "k", "old");
+    try (Connection caller = database().unfenced().getConnection()) {
+      caller.setAutoCommit(false);
+      assertThat(queue.in(caller).find("pay", "k")).isPresent();
+      jobs.handleTransactional(
+          PAY.maxAttempts(1),
+          (_, _) -> {
+            throw new IllegalStateException("declined");
+          });
+      var _ = awaitState(queue, "k", QueuedRun.State.FAILED);
+      queue.enqueueOrReplace("pay", "k", "new", LATER);
+
+      assertThat(queue.in(caller).cancel("pay", "k")).isTrue();
+      caller.commit();
+    }
+
+    assertThat(keys()).isEmpty();
+  }
 }

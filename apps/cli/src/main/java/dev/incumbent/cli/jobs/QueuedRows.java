@@ -47,9 +47,6 @@ record QueuedRows(JobDatabase database, String job, Output output) {
         database.write(
             it -> onlyFailed ? it.queue().cancelFailed(job, key) : it.queue().cancel(job, key));
     print(Optional.of(key), rows, "cancelled");
-    if (rows == 0 && !onlyFailed) {
-      output.aside("to delete the failed rows of its earlier runs, add --failed");
-    }
   }
 
   private String subject(Optional<String> key) {

@@ -57,7 +57,7 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
       names = "--key",
       paramLabel = "KEY",
       description =
-          "Retry this key's failed rows of a queued job, and make its waiting row due. Exits with 1 if it has neither.")
+          "Retry this key's failed rows of a queued job, or else make its waiting row due. Exits with 1 if it has neither.")
   private @Nullable String key;
 
   @Option(names = "--failed", description = "Retry all failed and unknown rows of a queued job.")

@@ -114,8 +114,13 @@ public record QueueCalls(QueueDatabase database, QueueTransactions transactions)
                       ? addOrLock(table, place, id, Run.fresh(randomId(), "", 0), null, null, false)
                       : find(table, place, id, true))
                   .map(Locked::row);
+          // Only a locking read sees past an outdated snapshot, which is worth the lock of a gap.
+          boolean isOutdated =
+              table.sql().isMysql()
+                  && stored.isPresent()
+                  && !stored.equals(table.find(id, place, false).map(Locked::row));
           // After the lock, because a worker copies a failed run aside under it.
-          List<QueueRow> rows = new ArrayList<>(table.findAside(id));
+          List<QueueRow> rows = new ArrayList<>(table.findAside(id, isOutdated));
           stored.ifPresent(rows::add);
           Map<RowId, Change> changes =
               new LinkedHashMap<>(adds ? Map.of(id, Change.DELETE) : Map.of());

@@ -155,11 +155,12 @@ public record QueueTable(QueueSql sql, Connection connection, String addresses) 
         .findFirst();
   }
 
-  /** The key's failed runs that were copied aside. It locks nothing. */
-  List<QueueRow> findAside(RowId id) throws SQLException {
+  /** The key's failed runs that were copied aside. */
+  List<QueueRow> findAside(RowId id, boolean locks) throws SQLException {
     String query =
         "SELECT " + COLUMNS + " FROM {table} {by key} WHERE job_key = ? AND job = ? AND aside > 0";
-    return sql.query(connection, query, QueueTable::read, List.of(id.key(), id.job()));
+    List<?> values = List.of(id.key(), id.job());
+    return sql.query(connection, query + (locks ? " {wait}" : ""), QueueTable::read, values);
   }
 
   long now() throws SQLException {
