@@ -6,6 +6,8 @@ import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.springframework.transaction.support.TransactionSynchronizationManager.registerSynchronization;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fence.jdbc.TableProtection;
 import dev.incumbent.jobs.JobQueue;
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.JobTester;
@@ -41,6 +43,7 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -244,6 +247,56 @@ class QueuedJobTest {
 
       assertThat(keys()).containsExactlyInAnyOrder("a", "b");
       assertThat(entries()).as("another manager's listener does not commit it").isEmpty();
+    }
+  }
+
+  @Test
+  void q1_aListenersProgrammaticTransactionTakesTheRow() {
+    try (Replica replica = Replica.start(List.of(Caller.class), "a", url)) {
+      JobQueue queue = replica.bean(JobQueue.class);
+      PlatformTransactionManager manager = replica.bean(PlatformTransactionManager.class);
+      var definition = new DefaultTransactionDefinition(Propagation.REQUIRES_NEW.value());
+      Runnable listener =
+          () -> {
+            var first = manager.getTransaction(definition);
+            queue.enqueueOrReplace("later", "rolled back");
+            manager.rollback(first);
+            var second = manager.getTransaction(definition);
+            queue.enqueueOrReplace("later", "kept");
+            manager.commit(second);
+          };
+
+      in(
+          replica,
+          Propagation.REQUIRED,
+          true,
+          () -> {
+            afterCommit(listener);
+            replica.context().publishEvent(new Ended(listener));
+          });
+
+      assertThat(keys()).containsExactly("kept");
+    }
+  }
+
+  @Test
+  void withTheTestPropertiesAHandlerWritesItsProtectedTable() throws SQLException {
+    FencedDataSource.of(new DriverManagerDataSource(url)).create();
+    outside.execute(TableProtection.of("entry").queue("shop").sql());
+    try (Replica replica =
+        Replica.start(
+            List.of(Handlers.class),
+            "a",
+            url,
+            "spring.application.name=shop",
+            "incumbent.coordinator=mem:${random.uuid}",
+            "incumbent.fenced=false",
+            "incumbent.jobs.cron-enabled=false")) {
+      replica.bean(JobQueue.class).enqueue("batch", "a");
+
+      JobTester.runQueued(replica.bean(Jobs.class), "batch", Instant.now());
+
+      assertThat(entries()).containsExactly("a/1");
     }
   }
 

@@ -75,7 +75,7 @@ final class TestTableAccess {
 
   private boolean isPermitted() {
     String election = CurrentLeadership.find().map(it -> it.election().value()).orElse("");
-    String group = election.replaceFirst("(?<=/shard/|/lock/)[0-9]+\\z", "");
+    String group = election.replaceFirst("(?<=/shard/|/lock/|queue/member/)[0-9]+\\z", "");
     if (scopes.contains(election) || scopes.contains(group)) {
       return !FenceOptOut.coversThread();
     }

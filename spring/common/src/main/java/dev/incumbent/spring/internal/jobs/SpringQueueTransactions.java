@@ -1,8 +1,10 @@
 package dev.incumbent.spring.internal.jobs;
 
 import static org.springframework.transaction.support.TransactionSynchronizationManager.getResourceMap;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.getSynchronizations;
 import static org.springframework.transaction.support.TransactionSynchronizationManager.isActualTransactionActive;
 import static org.springframework.transaction.support.TransactionSynchronizationManager.isSynchronizationActive;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.registerSynchronization;
 
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.jdbc.UncategorizedSQLException;
@@ -33,6 +36,7 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
  * Finds the Spring transaction that a call of the queue joins (Q-1).
@@ -47,6 +51,9 @@ public record SpringQueueTransactions(QueueDatabase database) implements QueueTr
       ThreadLocal.withInitial(() -> Collections.newSetFromMap(new WeakHashMap<>()));
 
   private record Bound(Connection connection, boolean isFinished) implements Joined {}
+
+  /** Marks a listener's own transaction. The stack does not show a programmatic one. */
+  private record BegunInListener(ConnectionHolder holder) implements TransactionSynchronization {}
 
   @Override
   public Optional<Joined> join() throws SQLException {
@@ -85,7 +92,9 @@ public record SpringQueueTransactions(QueueDatabase database) implements QueueTr
     if (ENDING.get().contains(holder) && FinishedTransaction.isInListener()) {
       return commitOn(holder);
     }
-    return FinishedTransaction.isDirectlyInListener()
+    boolean isListenersOwn =
+        isSynchronizationActive() && getSynchronizations().contains(new BegunInListener(holder));
+    return !isListenersOwn && FinishedTransaction.isDirectlyInListener()
         ? Optional.empty()
         : Optional.of(new Bound(holder.getConnection(), false));
   }
@@ -139,6 +148,21 @@ public record SpringQueueTransactions(QueueDatabase database) implements QueueTr
   }
 
   private static final class EndListener implements TransactionExecutionListener {
+    @Override
+    public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+      // Only a transaction that has suspended another pays for the walk of the stack.
+      if (failure == null
+          && isSynchronizationActive()
+          && transaction instanceof DefaultTransactionStatus status
+          && status.isNewSynchronization()
+          && status.getSuspendedResources() != null
+          && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
+          && jdbc.hasConnectionHolder()
+          && FinishedTransaction.isInListener()) {
+        registerSynchronization(new BegunInListener(jdbc.getConnectionHolder()));
+      }
+    }
+
     @Override
     public void beforeCommit(TransactionExecution transaction) {
       if (transaction.isNewTransaction()
