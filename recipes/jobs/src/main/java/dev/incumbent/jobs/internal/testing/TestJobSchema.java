@@ -1,4 +1,4 @@
-package dev.incumbent.jobs.internal;
+package dev.incumbent.jobs.internal.testing;
 
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
