@@ -24,8 +24,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -261,8 +263,16 @@ abstract class QueueContract extends JobsFixture {
     jobs.queue().enqueueOrReplace("pay", "bad", "card 4111, password=x, " + "long ".repeat(200));
     List<String> lines = new CopyOnWriteArrayList<>();
     Logger log = Logger.getLogger(JobLog.LOG.getName());
-    log.setFilter(it -> lines.add(new SimpleFormatter().format(it)));
-    closeLater(() -> log.setFilter(null));
+    // Not a filter, of which a logger has one: the classes of this contract run side by side.
+    StreamHandler recorder =
+        new StreamHandler() {
+          @Override
+          public void publish(LogRecord record) {
+            lines.add(new SimpleFormatter().format(record));
+          }
+        };
+    log.addHandler(recorder);
+    closeLater(() -> log.removeHandler(recorder));
 
     jobs.handleBatches(
         PAY.maxAttempts(1),
