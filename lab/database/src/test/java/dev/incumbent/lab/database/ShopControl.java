@@ -5,8 +5,10 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.lab.harness.StdinCommands;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.boot.actuate.health.HealthEndpoint;
 import org.springframework.context.ApplicationContext;
@@ -27,6 +29,7 @@ final class ShopControl {
   private final Orders orders;
   private CountDownLatch released = new CountDownLatch(0);
   private volatile boolean isOpen = true;
+  private volatile long orderNanos = System.nanoTime();
 
   ShopControl(ApplicationContext application) throws SQLException {
     health = application.getBean(HealthEndpoint.class);
@@ -53,12 +56,27 @@ final class ShopControl {
   }
 
   void serve() throws InterruptedException {
-    Thread.ofPlatform().name("orders").daemon().start(this::placeOrders);
+    Thread.Builder callers = Thread.ofPlatform().name("orders").daemon();
+    Thread caller = callers.start(this::placeOrders);
     StdinCommands.readBeside(System.in, this::execute, () -> Runtime.getRuntime().halt(0));
     while (true) {
       print("health", health.healthForPath("incumbent"));
       Thread.sleep(1_000);
+      if (cannotBegin(caller)) {
+        print("no-order", "its transaction did not start");
+        orderNanos = System.nanoTime();
+        caller = callers.start(this::placeOrders);
+      }
     }
+  }
+
+  /**
+   * On MariaDB, the start of a transaction is a round trip that precedes the request's timeout. A
+   * black hole never answers it, with or without Incumbent. A call that hangs later fails the run.
+   */
+  private boolean cannotBegin(Thread caller) {
+    return System.nanoTime() - orderNanos > Duration.ofMinutes(1).toNanos()
+        && Stream.of(caller.getStackTrace()).anyMatch(it -> it.getMethodName().equals("doBegin"));
   }
 
   /** Every fourth order rolls back. */
@@ -66,6 +84,7 @@ final class ShopControl {
     for (int i = 1; isOpen && !pool.isClosed(); i++) {
       try {
         Thread.sleep(1_000);
+        orderNanos = System.nanoTime();
         orders.place(UUID.randomUUID().toString(), i % 4 != 0);
       } catch (RuntimeException e) {
         print("no-order", e.toString());
