@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -20,8 +19,6 @@ import java.util.stream.Stream;
  * looks at the table. Schedules are as {@code JobRow.text} gives them.
  */
 final class ReplicaSchedules {
-  private static final Map<String, Optional<CronSchedule>> PARSED = new ConcurrentHashMap<>();
-
   /** An instant may run if any of these has it. */
   private final NavigableMap<Instant, Set<String>> allowed =
       new TreeMap<>(Map.of(Instant.MIN, Set.of("")));
@@ -107,7 +104,7 @@ final class ReplicaSchedules {
           Instant to =
               Optional.ofNullable(schedules.higherKey(from)).filter(end::isAfter).orElse(end);
           return schedules.get(from).stream()
-              .flatMap(it -> parse(it).stream())
+              .flatMap(it -> JobCodec.parse(it).stream())
               .flatMap(
                   it -> Stream.iterate(from, to::isAfter, at -> it.next(at).orElseThrow()).skip(1));
         })
@@ -116,12 +113,8 @@ final class ReplicaSchedules {
   }
 
   private static boolean has(String schedule, Instant instant) {
-    return parse(schedule)
+    return JobCodec.parse(schedule)
         .flatMap(it -> it.next(instant.minusSeconds(1)))
         .equals(Optional.of(instant));
-  }
-
-  private static Optional<CronSchedule> parse(String schedule) {
-    return PARSED.computeIfAbsent(schedule, JobCodec::parse);
   }
 }

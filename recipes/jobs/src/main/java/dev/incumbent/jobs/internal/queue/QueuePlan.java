@@ -8,6 +8,7 @@ import dev.incumbent.jobs.internal.queue.QueueRow.Mark;
 import dev.incumbent.jobs.internal.queue.QueueRow.Repeat;
 import dev.incumbent.jobs.internal.queue.QueueRow.RowId;
 import dev.incumbent.jobs.internal.queue.QueueRow.Run;
+import dev.incumbent.jobs.internal.schedule.JobCodec;
 import dev.incumbent.jobs.internal.schedule.JobOptions;
 import dev.incumbent.jobs.internal.schedule.RepeatRule;
 import dev.incumbent.jobs.internal.schedule.RepeatRule.Commits;
@@ -20,8 +21,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every decision about a queued row, as a function of the row and the database's time. Whoever
- * stores a result has locked the row and read it again. It has no clock, thread or I/O.
+ * Every decision about a queued row, as a function of the row and the database's time. A caller
+ * that stores a result has locked the row and read it again. It has no clock, thread or I/O.
  *
  * @param options the handler's. The static methods need none, so that any process can call them
  */
@@ -153,7 +154,7 @@ public record QueuePlan(JobOptions options) {
   public Optional<Outcome> admit(QueueRow row, long now) {
     Run run = row.run();
     Repeat repeat = row.repeat();
-    if (repeat != null && ScheduleCache.parse(repeat).isEmpty()) {
+    if (repeat != null && JobCodec.parse(repeat.schedule()).isEmpty()) {
       String why = "This JDK cannot read the schedule '" + repeat.schedule() + "'. Update it.";
       return Optional.of(
           new Outcome(RunState.RETRYING, run.marked(run.mark(), why), UNREADABLE_MILLIS));
@@ -169,7 +170,7 @@ public record QueuePlan(JobOptions options) {
 
   /** The oldest instant that the policy for missed instants still runs. It can be in the future. */
   private long catchUp(Repeat repeat, long owed, long now) {
-    CronSchedule schedule = ScheduleCache.parse(repeat).orElseThrow();
+    CronSchedule schedule = JobCodec.parse(repeat.schedule()).orElseThrow();
     Instant after = Instant.ofEpochMilli(Math.max(owed, repeat.since()));
     Optional<Instant> oldest = Optional.of(Instant.ofEpochMilli(now + 1));
     for (int i = 0; i < options.catchUp() && oldest.isPresent(); i++) {
@@ -269,7 +270,7 @@ public record QueuePlan(JobOptions options) {
   }
 
   private static Optional<Long> next(Repeat repeat, long after) {
-    return ScheduleCache.parse(repeat)
+    return JobCodec.parse(repeat.schedule())
         .orElseThrow(() -> new IllegalStateException("Unreadable schedule: " + repeat.schedule()))
         .next(Instant.ofEpochMilli(Math.max(after, repeat.since())))
         .map(Instant::toEpochMilli);

@@ -7,7 +7,9 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -53,6 +55,11 @@ public final class JobCodec {
   private static final Pattern MISSED_SERIES =
       Pattern.compile("Missed every instant from \\S+ to (\\S+Z)");
 
+  private static final int MAX_PARSED = 1_000;
+
+  /** Each poll needs the replaced schedules, and many queued keys share one. Parsing is slow. */
+  private static final Map<String, Optional<CronSchedule>> PARSED = new ConcurrentHashMap<>();
+
   private JobCodec() {}
 
   /** {@code EXPRESSION ZONE[ adjusted for DST]}, or empty for a job without a schedule. */
@@ -61,15 +68,21 @@ public final class JobCodec {
     return schedule.map(it -> it.expression() + " " + it.zone().normalized() + suffix).orElse("");
   }
 
+  /** Empty without a schedule, or if this version or JDK cannot read it. */
   public static Optional<CronSchedule> parse(String schedule) {
-    if (schedule.isEmpty()) {
-      return Optional.empty(); // Without an exception, because each poll parses such changes.
-    } else if (schedule.endsWith(ADJUSTED)) {
-      return parse(scheduleColumn(schedule)).map(CronSchedule::adjustForDst);
+    if (PARSED.size() > MAX_PARSED) {
+      PARSED.clear();
     }
+    return PARSED.computeIfAbsent(schedule, JobCodec::parseText);
+  }
+
+  private static Optional<CronSchedule> parseText(String schedule) {
+    String column = scheduleColumn(schedule);
+    String expression = column.substring(0, Math.max(0, column.lastIndexOf(' ')));
     try {
-      String expression = schedule.substring(0, Math.max(0, schedule.lastIndexOf(' ')));
-      return zone(schedule).map(it -> CronSchedule.parseStored(expression, it));
+      return zone(column)
+          .map(it -> CronSchedule.parseStored(expression, it))
+          .map(it -> schedule.endsWith(ADJUSTED) ? it.adjustForDst() : it);
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
