@@ -10,8 +10,8 @@ enum QueueSystem {
   private static final String INCUMBENT_ROWS =
       """
       INSERT INTO incumbent_queue (job_key, job, aside, run_id, payload, scheduled_for, failures,
-          interruptions, state, detail, schedule_since, slot, token, claim, changed_at, due)
-        SELECT 'row-' || n, '%s', 0, n, '', t, 0, 0, 'none', '', 0, '-', 0, 0, t, t
+          interruptions, state, detail, schedule, schedule_since, slot, token, claim, changed_at, due)
+        SELECT 'row-' || n, '%s', 0, n, '', t, 0, 0, 'none', '', '', 0, '-', 0, 0, t, t
           FROM generate_series(1, %s) n, floor(extract(epoch FROM now()) * 1000) t\
       """;
   private static final String PEER_ROWS =
