@@ -1,6 +1,7 @@
 package dev.incumbent.election;
 
 import dev.incumbent.election.internal.lineage.BeanCreation;
+import dev.incumbent.election.internal.lineage.CommitCallbacks;
 import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.election.internal.lineage.LeadershipScope;
 import dev.incumbent.election.internal.lineage.Lineage;
@@ -96,9 +97,8 @@ public final class CurrentLeadership {
    * result remembers the same work.
    */
   public static Runnable wrap(Runnable work) {
-    return find()
-        .map(leadership -> bind(leadership, work))
-        .orElseGet(() -> Lineage.capture().bindScheduled(work, false));
+    Supplier<Lineage.Scope> scopes = captureScopes();
+    return scopes == null ? work : () -> LeadershipScope.runTask(scopes.get(), work);
   }
 
   /**
@@ -111,11 +111,12 @@ public final class CurrentLeadership {
    */
   public static Executor wrap(Executor executor) {
     Lineage creator = Lineage.capture();
+    Supplier<Lineage> stages = CommitCallbacks.forStages(creator);
     return work -> {
       if (BeanCreation.findPropagated().isPresent()) {
         executor.execute(wrap(work));
       } else {
-        Lineage.captureOr(creator).execute(executor, work);
+        Lineage.captureOr(creator, stages).execute(executor, work);
       }
     };
   }
@@ -133,31 +134,30 @@ public final class CurrentLeadership {
    * overload would make lambdas ambiguous.
    */
   public static <T extends @Nullable Object> Callable<T> wrapCallable(Callable<T> work) {
-    Leadership leadership = find().orElse(null);
-    Lineage lineage = leadership == null ? Lineage.capture() : Lineage.NONE;
-    if (leadership == null && lineage.isEmpty()) {
-      return work;
-    }
-    return () -> {
-      Lineage.Scope scope = leadership == null ? lineage.enter() : propagate(leadership)::close;
-      return LeadershipScope.callTask(scope, work::call);
-    };
+    Supplier<Lineage.Scope> scopes = captureScopes();
+    return scopes == null ? work : () -> LeadershipScope.callTask(scopes.get(), work::call);
   }
 
   /** Like {@link #wrapCallable}, for methods such as {@code CompletableFuture.supplyAsync}. */
   public static <T extends @Nullable Object> Supplier<T> wrapSupplier(Supplier<T> work) {
+    Supplier<Lineage.Scope> scopes = captureScopes();
+    return scopes == null ? work : () -> LeadershipScope.callTask(scopes.get(), work::get);
+  }
+
+  /** Enters the calling thread's leadership, or else its lineage. Null if it has neither. */
+  private static @Nullable Supplier<Lineage.Scope> captureScopes() {
     Leadership leadership = find().orElse(null);
-    Lineage lineage = leadership == null ? Lineage.capture() : Lineage.NONE;
-    if (leadership == null && lineage.isEmpty()) {
-      return work;
+    if (leadership != null) {
+      Lineage.noteFencedWork();
+      return () -> propagate(leadership)::close;
     }
-    return () -> {
-      Lineage.Scope scope = leadership == null ? lineage.enter() : propagate(leadership)::close;
-      return LeadershipScope.callTask(scope, work::get);
-    };
+    Lineage lineage = Lineage.capture();
+    Supplier<Lineage> runs = CommitCallbacks.forRuns(lineage);
+    return lineage.isEmpty() ? null : () -> runs.get().enter();
   }
 
   static Runnable bind(Leadership leadership, Runnable work) {
+    Lineage.noteFencedWork();
     return () -> LeadershipScope.runTask(propagate(leadership)::close, work);
   }
 

@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.election.internal.lineage.Lineage;
@@ -344,6 +345,34 @@ class TaskOwnershipTest extends TaskFixture {
     Await.answer(isPeriodicRunning);
 
     assertAfterHandOver(REJECTED);
+  }
+
+  @Test
+  void s3_aWrapperOfAListenerDoesNotLeadForEver() throws Exception {
+    start(true);
+    List<String> task = new ArrayList<>();
+    List<String> continuation = new ArrayList<>();
+    CompletableFuture<List<Supplier<?>>> wrappers = new CompletableFuture<>();
+    Runnable listener =
+        () -> {
+          Runnable runnable = CurrentLeadership.wrap(() -> task.add(write()));
+          Executor executor = CurrentLeadership.wrap((Executor) Runnable::run);
+          wrappers.complete(
+              List.of(
+                  () -> CompletableFuture.runAsync(runnable, Runnable::run),
+                  CurrentLeadership.wrapSupplier(() -> task.add(write())),
+                  () -> CompletableFuture.runAsync(() -> continuation.add(write()), executor)));
+        };
+    work.lead(() -> commit(new Renewed(listener)));
+    List<Supplier<?>> calls = Await.answer(wrappers);
+    var _ = handOver();
+
+    for (int i = 0; i < 40; i++) {
+      calls.forEach(Supplier::get);
+    }
+
+    assertThat(task).hasSize(80).startsWith(STORED, STORED).filteredOn(STORED::equals).hasSize(2);
+    assertThat(continuation).hasSize(40).filteredOn(STORED::equals).hasSize(32);
   }
 
   private void repeat(int times, CompletableFuture<String> last) {

@@ -7,6 +7,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +85,7 @@ public final class CommitCallbacks {
     int id = step.stream().distinct().toList().hashCode();
     int repeats = step.stream().anyMatch(it -> it.startsWith(NEXT_STAGE)) ? MAX_STAGES : 1;
     if (IntStream.range(0, repeats).noneMatch(it -> chain.add(id + it))) {
-      return work.transform(all -> all.map(RememberedLeadership::withoutExemption));
+      return withoutExemptions(work);
     }
     List<GrantId> committed =
         Stream.iterate(callbacks, Objects::nonNull, it -> it.outer)
@@ -92,6 +94,28 @@ public final class CommitCallbacks {
             .toList();
     return work.withChain(chain)
         .transform(all -> all.map(it -> committed.contains(it.grant()) ? exempt(it) : it));
+  }
+
+  /** The lineage for each run of a wrapped task. A timer could repeat it, so one run is exempt. */
+  public static Supplier<Lineage> forRuns(Lineage task) {
+    return exemptFor(1, task);
+  }
+
+  /** The lineage for each stage that a timer or I/O thread submits to a wrapped executor. */
+  public static Supplier<Lineage> forStages(Lineage creator) {
+    return exemptFor(MAX_STAGES, creator);
+  }
+
+  private static Supplier<Lineage> exemptFor(int uses, Lineage work) {
+    if (work.leaderships().stream().noneMatch(Lineage::isExempt)) {
+      return () -> work;
+    }
+    AtomicLong left = new AtomicLong(uses);
+    return () -> left.getAndDecrement() > 0 ? work : withoutExemptions(work);
+  }
+
+  private static Lineage withoutExemptions(Lineage work) {
+    return work.transform(all -> all.map(RememberedLeadership::withoutExemption));
   }
 
   /** With its parameters where they can be loaded, because listeners are often overloads. */

@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RunnableScheduledFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -114,11 +115,21 @@ public final class Lineage {
   }
 
   /**
-   * Like {@link #capture}, but a thread that is no task and has not opted out gets the fallback.
+   * Like {@link #capture}, but a thread that is no task and has not opted out also gets the
+   * fallback.
+   *
+   * @param alone the fallback for a thread without any work, such as a timer's
    */
-  public static Lineage captureOr(Lineage fallback) {
+  public static Lineage captureOr(Lineage fallback, Supplier<Lineage> alone) {
     LineageScope scope = LineageScope.innermost();
-    return scope != null && scope.isSet ? capture() : capture().with(fallback);
+    Lineage own = capture();
+    if (scope != null && scope.isSet) {
+      return own;
+    } else if (!own.isEmpty()) {
+      return own.with(fallback);
+    }
+    Lineage given = alone.get().with(NONE);
+    return new Lineage(given.leaderships, given.chain, null, false, given.periodic);
   }
 
   /** Returns what the calling thread remembers, without the leaderships that it runs under. */
@@ -180,8 +191,8 @@ public final class Lineage {
     if (isEmpty()) {
       return work;
     }
-    Lineage own = isPeriodic ? periodic(work) : this;
-    return () -> LeadershipScope.runTask((isPeriodic ? own.renewed() : own).enter(), work);
+    Supplier<Lineage> own = isPeriodic ? periodic(work)::renewed : CommitCallbacks.forRuns(this);
+    return () -> LeadershipScope.runTask(own.get().enter(), work);
   }
 
   /**
@@ -213,6 +224,11 @@ public final class Lineage {
         periodic.hasWritten = true;
       }
     }
+  }
+
+  /** Records that the calling thread has work done under a leadership, which is taken to write. */
+  public static void noteFencedWork() {
+    current().noteStatement(() -> false);
   }
 
   private boolean isLost() {

@@ -19,8 +19,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +105,46 @@ abstract class LostQueryContract {
     try (var _ = tick(Lineage::capture).enter()) {
       insert(scene, "in time", 0);
     }
+    handOver();
+
+    assertRejected(() -> tick(() -> read(true)));
+  }
+
+  @Test
+  final void s3_countsTheWritesOfAnExecutorThatAnExecutionHasWrapped() throws Exception {
+    Executor wrapped = tick(() -> CurrentLeadership.wrap((Executor) Runnable::run));
+    FutureTask<?> write = new FutureTask<>(() -> insert(scene, "in time", 0));
+    wrapped.execute(write);
+    write.get();
+    handOver();
+
+    assertRejected(() -> tick(() -> read(true)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"executor", "wrap", "check", "transaction"})
+  final void s3_passingALeadershipOnCountsAsAWrite(String way) throws Exception {
+    Callable<?> write = () -> insert(scene, "in time", 0);
+    tick(() ->
+        switch (way) {
+          case "executor" -> {
+            FutureTask<?> task = new FutureTask<>(write);
+            work.executor((Executor) Runnable::run).execute(task);
+            yield task.get();
+          }
+          case "wrap" ->
+              CurrentLeadership.call(work, () -> CurrentLeadership.wrapCallable(write)).call();
+          case "check" -> {
+            JdbcFence fence = Scene.claimed(database(), 1).fence();
+            try (Connection raw = database().dataSource().getConnection()) {
+              raw.setAutoCommit(false);
+              fence.check(raw, Scene.writer(1));
+              raw.commit();
+            }
+            yield true;
+          }
+          default -> Scene.claimed(database(), 1).fence().transaction(Scene.writer(1), _ -> true);
+        });
     handOver();
 
     assertRejected(() -> tick(() -> read(true)));
