@@ -242,6 +242,19 @@ abstract class TaskContract {
   }
 
   @Test
+  final void reportsAFailedBatchOnlyIfItHasStoredRows() throws Exception {
+    insert(scene, "taken", 0);
+    var reported = scene.reported(6);
+
+    assertThatThrownBy(() -> reported.run(true, () -> batch("taken", "taken")))
+        .isInstanceOf(SQLException.class);
+    assertThat(reported.commits()).hasValue(0);
+    assertThatThrownBy(() -> reported.run(true, () -> batch("new", "taken")))
+        .isInstanceOf(SQLException.class);
+    assertThat(reported.commits()).hasValue(scene.entries().contains("new") ? 1 : 0);
+  }
+
+  @Test
   final void aFailedStatementLeavesThePooledConnectionAsItWas() throws Exception {
     try (HikariDataSource pool = database().pool()) {
       use(FencedScene.created(database(), pool));

@@ -1,6 +1,7 @@
 package dev.incumbent.fence.jdbc.internal.datasource;
 
 import dev.incumbent.fence.jdbc.internal.dialects.SqlCommands;
+import java.sql.BatchUpdateException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -37,6 +38,16 @@ final class ChangedRows {
       // The statement has succeeded, and must not fail for a question that the user did not ask.
       return false;
     }
+  }
+
+  /** The result of what has preceded an error. No driver reports that for a script. */
+  static Object before(SQLException error, List<String> commands) {
+    if (error instanceof BatchUpdateException batch && batch.getUpdateCounts() != null) {
+      return Arrays.stream(batch.getUpdateCounts())
+          .filter(it -> it != Statement.EXECUTE_FAILED)
+          .toArray();
+    }
+    return commands.stream().filter(SqlCommands::mayBeScript).count();
   }
 
   private static boolean hasRows(

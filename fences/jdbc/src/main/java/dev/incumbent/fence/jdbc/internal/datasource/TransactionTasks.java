@@ -258,6 +258,7 @@ final class TransactionTasks {
               : audited(commands, call);
     } catch (SQLException e) {
       if (!rows.dialect(target).restartIfEnded(target) && keepsPartialWork(e)) {
+        transaction.noteResult(commands, statement, ChangedRows.before(e, commands));
         commitUnlocked(statement);
         throw new PartialFailure(e);
       }
