@@ -3,7 +3,6 @@ package dev.incumbent.fencing.internal;
 import dev.incumbent.election.Observation;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /**
  * Tells a job's runner that its attempt has committed changed rows. Unless that commit has
@@ -18,6 +17,9 @@ public final class SecondConnections {
     "org.eclipse.persistence.sequencing.",
     "org.springframework.jdbc.support.incrementer."
   };
+
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.DROP_METHOD_INFO);
 
   private static final Map<Object, Runnable> WATCHES = new ConcurrentHashMap<>();
 
@@ -36,14 +38,17 @@ public final class SecondConnections {
   /** Records that the calling thread has just committed changed rows for that work. */
   public static void noteCommit(Object work) {
     Runnable onCommit = WATCHES.get(work);
-    if (onCommit != null && !isCalledBy(ID_GENERATORS)) {
+    if (onCommit != null && !STACK.walk(all -> all.anyMatch(SecondConnections::generatesId))) {
       onCommit.run();
     }
   }
 
-  private static boolean isCalledBy(String[] packages) {
-    return StackWalker.getInstance()
-        .walk(
-            all -> all.anyMatch(it -> Stream.of(packages).anyMatch(it.getClassName()::startsWith)));
+  private static boolean generatesId(StackWalker.StackFrame frame) {
+    for (String generators : ID_GENERATORS) {
+      if (frame.getClassName().startsWith(generators)) {
+        return true;
+      }
+    }
+    return false;
   }
 }
