@@ -23,14 +23,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** What must hold for queued jobs on every database. */
 abstract class QueueContract extends JobsFixture {
@@ -105,6 +110,50 @@ abstract class QueueContract extends JobsFixture {
 
     awaitEmpty();
     assertThat(effects()).containsExactly("kept");
+  }
+
+  @Test
+  void q4_rowsStartAlthoughEachPollOutlastsItsInterval() throws Exception {
+    DataSource busy =
+        new DelegatingDataSource(pool(url)) {
+          @Override
+          public Connection getConnection() throws SQLException {
+            LockSupport.parkNanos(Duration.ofMillis(30).toNanos());
+            return super.getConnection();
+          }
+        };
+    Jobs jobs =
+        replica("a", FencedDataSource.of(busy), it -> it.pollInterval(Duration.ofMillis(20)));
+    jobs.queue().enqueue("pay", "slow");
+
+    jobs.handleTransactional(PAY, WRITE);
+
+    awaitEmpty();
+    assertThat(effects()).containsExactly("slow");
+  }
+
+  /** The longer attempts outlast a turn, and a candidate's wait for a thread. */
+  @ParameterizedTest
+  @ValueSource(ints = {50, 1_500})
+  void aBacklogAndAScheduledJobShareTheOnlyThread(int attemptMillis) throws Exception {
+    Jobs jobs = worker("a", it -> it.maxConcurrentRuns(1));
+    StringBuffer order = new StringBuffer();
+    jobs.queue().enqueue("pay");
+    jobs.handle(
+        PAY,
+        _ -> {
+          order.append('(');
+          jobs.queue().enqueue("pay");
+          started.countDown();
+          Thread.sleep(attemptMillis);
+          order.append(')');
+        });
+    Await.until(started);
+
+    jobs.schedule(JobDefinition.of("tick", "* * * * * *", ZoneOffset.UTC), _ -> order.append('s'));
+
+    Await.until(order::toString, () -> order.toString().matches(".*s.*\\(\\).*s.*"));
+    assertThat(order).doesNotContain("(s");
   }
 
   @Test

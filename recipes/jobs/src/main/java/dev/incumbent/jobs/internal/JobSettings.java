@@ -31,6 +31,7 @@ public record JobSettings(
     Duration pollInterval,
     int maxConcurrentRuns,
     Semaphore runSlots,
+    RunTurns turns,
     int maxElectedAhead,
     int historySize,
     Duration shutdownTimeout,

@@ -66,6 +66,14 @@ public final class JobScheduler implements JobDispatcher.Host {
       watch = new JobWatch(runner.name());
     }
 
+    boolean isDue(Reading reading) {
+      return reading
+          .row(runner.name())
+          .flatMap(it -> plan().dueAt(it, reading.now()))
+          .filter(it -> !it.isAfter(reading.now()))
+          .isPresent();
+    }
+
     @Override
     public JobPlan plan() {
       return runner.plan();
@@ -295,6 +303,10 @@ public final class JobScheduler implements JobDispatcher.Host {
               .flatMap(JobRow::latest)
               .ifPresent(candidate.runner()::stopIfCancelled);
         }
+      }
+      if (settings.maxConcurrentRuns() == 1) {
+        boolean isJobDue = polled.stream().anyMatch(it -> it.isDue(reading));
+        settings.turns().notePoll(isJobDue, freeSlots() > 0);
       }
       synchronized (this) {
         dispatcher.polled(polled, poll);

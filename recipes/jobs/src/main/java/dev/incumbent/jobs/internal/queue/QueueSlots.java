@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * and so raise no alarm while it is vacant.
  *
  * <p>It also stands by in slots that may be dead, and in the two live ones that follow its own,
- * because fast failover needs a waiter that has seen the leader alive (L-1). A slot's winner
- * has claimed its fence, which ends the predecessor's transactions. A replica that has a slot
- * already frees the other's rows, and resigns.
+ * because fast failover needs a waiter that has seen the leader alive (L-1). A slot's winner has
+ * claimed its fence, which ends the predecessor's transactions. A replica that has a slot already
+ * frees the other's rows, and resigns.
  *
  * <p>Threads: the worker's, except for the leaders' own.
  */

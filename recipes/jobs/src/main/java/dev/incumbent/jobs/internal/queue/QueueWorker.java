@@ -257,8 +257,12 @@ public final class QueueWorker {
     long before = horizon();
     try {
       if (System.nanoTime() - pollNanos >= 0) {
-        pollNanos = System.nanoTime() + settings.pollInterval().toNanos();
-        poll(wantsSlot, isFast);
+        try {
+          poll(wantsSlot, isFast);
+        } finally {
+          // From its end, or polls that outlast the interval would leave no time for a claim.
+          pollNanos = System.nanoTime() + settings.pollInterval().toNanos();
+        }
         return 0;
       } else if (own != null && mayClaim && own.claim(startable, !isFast)) {
         return 0;
@@ -267,7 +271,21 @@ public final class QueueWorker {
       watch.failed(e, isStopped);
     }
     long dueMillis = own == null ? Long.MAX_VALUE : own.dispatcher.nextTime(before) - horizon();
+    if (own != null && mayClaim && own.lacksThread) {
+      dueMillis = Math.min(dueMillis, CHECK_MILLIS);
+    }
     return Math.min(pollNanos - System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(dueMillis));
+  }
+
+  /** Leaves a thread to the scheduled jobs, or shares the only one with them. */
+  private int spareThreads() {
+    int free = settings.runSlots().availablePermits();
+    if (settings.maxConcurrentRuns() > 1) {
+      return free - 1;
+    }
+    return free > 0 && !settings.runSlots().hasQueuedThreads() && settings.turns().isQueuesTurn()
+        ? 1
+        : 0;
   }
 
   private boolean isInService(String job) {
@@ -360,6 +378,9 @@ public final class QueueWorker {
     /** The last claim has failed, so a poll that succeeds is no recovery. */
     boolean isClaimFailing;
 
+    /** The scheduled jobs have all threads. No event reports the end of that. */
+    boolean lacksThread;
+
     /** When a claim last showed that the fence has this grant. */
     long grantedNanos = System.nanoTime();
 
@@ -389,12 +410,13 @@ public final class QueueWorker {
       return tenure.leadership();
     }
 
-    /** Returns whether it has sent a claim. It leaves a thread to the scheduled jobs. */
+    /** Returns whether it has sent a claim. */
     boolean claim(Map<String, Integer> startable, boolean flushes) throws SQLException {
       Semaphore shared = settings.runSlots();
       long upTo = horizon();
       Optional<Trial> testing = findTrial();
-      int spare = shared.availablePermits() - (settings.maxConcurrentRuns() > 1 ? 1 : 0);
+      int spare = spareThreads();
+      lacksThread = spare <= 0 && attempts.isEmpty();
       int free = testing.isPresent() ? Math.min(spare, 1) : spare;
       Optional<Request> request =
           dispatcher.nextClaim(startable, handlers.size(), free, QueueCalls.randomId(), upTo);

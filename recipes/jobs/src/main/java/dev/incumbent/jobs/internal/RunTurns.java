@@ -1,0 +1,40 @@
+package dev.incumbent.jobs.internal;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Shares a replica's only thread between the queue and the scheduled jobs. A job campaigns only if
+ * its poll finds the thread free, which never happens during a backlog. So while a job is due, the
+ * queue pauses half of the time. It does not simply wait, because the job may be unable to start.
+ *
+ * <p>Threads: the scheduler's calls {@link #notePoll}, and the queue's {@link #isQueuesTurn}.
+ */
+public final class RunTurns {
+  private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Long enough for the scheduler's next poll, and for its campaign. */
+  private final long turnNanos;
+
+  private volatile boolean isJobWaiting;
+  private long pauseEndNanos;
+
+  public RunTurns(Duration pollInterval) {
+    turnNanos = pollInterval.toNanos() + ELECTION_NANOS;
+    pauseEndNanos = System.nanoTime() - turnNanos;
+  }
+
+  /** A job waits from the poll that finds no thread for it, until none is due. */
+  public void notePoll(boolean isJobDue, boolean isThreadFree) {
+    isJobWaiting = isJobDue && (isJobWaiting || !isThreadFree);
+  }
+
+  /** Call it while the thread is free, so that a pause starts after an attempt of any length. */
+  public boolean isQueuesTurn() {
+    long now = System.nanoTime();
+    if (isJobWaiting && now - pauseEndNanos >= turnNanos) {
+      pauseEndNanos = now + turnNanos;
+    }
+    return !isJobWaiting || now - pauseEndNanos >= 0;
+  }
+}
