@@ -3,7 +3,9 @@ package dev.incumbent.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.bindResource;
 import static org.springframework.transaction.support.TransactionSynchronizationManager.registerSynchronization;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.unbindResource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
@@ -36,6 +38,7 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -172,6 +175,8 @@ class QueuedJobTest {
             () -> {
               jdbc.execute("SELECT 1");
               keep.accept(none.name());
+              in(replica, Propagation.REQUIRED, true, () -> {});
+              keep.accept(none + " after a transaction");
             });
       }
       in(
@@ -192,8 +197,25 @@ class QueuedJobTest {
             replica.context().publishEvent(new Ended(listener(replica, "event", add, keep)));
           });
 
-      assertThat(keys()).hasSize(11).containsExactlyInAnyOrderElementsOf(expected);
+      assertThat(keys()).hasSize(13).containsExactlyInAnyOrderElementsOf(expected);
     }
+  }
+
+  @Test
+  void aCallInAnOpenViewNeedsNoSecondConnection() throws SQLException {
+    try (Replica replica = startWithoutAutocommit(PostgresTest.Jpa.class);
+        var _ = replica.bean(HikariDataSource.class).getConnection();
+        EntityManager view = replica.bean(EntityManagerFactory.class).createEntityManager()) {
+      bindResource(replica.bean(EntityManagerFactory.class), new EntityManagerHolder(view));
+      try {
+        view.createNativeQuery("SELECT 1").getSingleResult();
+        replica.bean(JobQueue.class).enqueueOrReplace("later", "viewed");
+        assertThat(view.createNativeQuery("SELECT 2").getSingleResult()).isEqualTo(2);
+      } finally {
+        unbindResource(replica.bean(EntityManagerFactory.class));
+      }
+    }
+    assertThat(keys()).containsExactly("viewed");
   }
 
   private static Runnable listener(

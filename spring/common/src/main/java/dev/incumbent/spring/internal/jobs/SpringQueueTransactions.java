@@ -14,6 +14,7 @@ import dev.incumbent.jobs.internal.queue.QueueDatabase;
 import dev.incumbent.jobs.internal.queue.QueueTransactions;
 import dev.incumbent.spring.internal.BeanMethods;
 import dev.incumbent.spring.internal.jpa.FinishedTransaction;
+import dev.incumbent.spring.internal.jpa.OpenView;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -69,7 +70,8 @@ public record SpringQueueTransactions(QueueDatabase database) implements QueueTr
         if (!holder.isSynchronizedWithTransaction() || new JdbcProbe(source).hasTransaction()) {
           return join(holder);
         }
-        idle = Optional.of(holder);
+        // It loses its connection in each transaction that its scope contains.
+        idle = Optional.of(holder).filter(it -> it.getConnectionHandle() != null);
       }
     }
     if (getResourceMap().isEmpty()
@@ -78,8 +80,12 @@ public record SpringQueueTransactions(QueueDatabase database) implements QueueTr
       return QueueTransactions.plain(own).join();
     }
     Optional<Joined> jta = QueueTransactions.jta(own).join();
-    if (jta.isPresent() || !isActualTransactionActive()) {
-      return jta.isPresent() || idle.isEmpty() ? jta : commitOn(idle.get());
+    if (jta.isPresent()) {
+      return jta;
+    } else if (!isActualTransactionActive()) {
+      // Requests that each kept their view's connection could leave none for the call.
+      OpenView.releaseConnection();
+      return idle.isEmpty() ? Optional.empty() : commitOn(idle.get());
     } else if (FinishedTransaction.isDirectlyInListener()) {
       return Optional.empty();
     }
