@@ -4,12 +4,14 @@ import static dev.incumbent.error.FailureCode.REJECTED;
 import static dev.incumbent.quarkus.internal.AnnotatedMethods.notRun;
 
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.AttemptLeadership;
 import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.election.internal.lineage.LeadershipFrame;
 import dev.incumbent.internal.leader.LeaderCall;
 import dev.incumbent.internal.leader.LeaderOnlyMethod;
 import dev.incumbent.internal.leader.LeaderOnlyMethod.Schedule;
 import dev.incumbent.quarkus.LeaderOnly;
+import dev.incumbent.spi.ForwardingLeadership;
 import io.quarkus.arc.Arc;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
@@ -49,8 +51,7 @@ final class LeaderInterceptor {
     LeaderOnlyMethod method = AnnotatedMethods.prepared(methods.declared, target);
     boolean isOutermost = method.findOwnLeadership().isEmpty();
     if (isOutermost) {
-      Optional<Leadership> caller = LeadershipFrame.findBeyondLocks();
-      if (caller.isPresent() && ElectionKind.of(caller.get().election()).isJob()) {
+      if (LeadershipFrame.findBeyondLocks().filter(LeaderInterceptor::isJob).isPresent()) {
         throw notRun(REJECTED, target, FROM_JOB);
       } else if (transactions.wouldCommitUnfenced()) {
         // Hibernate would flush the method's writes at the commit, without the leadership.
@@ -74,6 +75,12 @@ final class LeaderInterceptor {
     } finally {
       running.decrementAndGet();
     }
+  }
+
+  /** Whether it is a scheduled run, or a queued one. */
+  private static boolean isJob(Leadership caller) {
+    return ElectionKind.of(caller.election()).isJob()
+        || ForwardingLeadership.unwrap(caller) instanceof AttemptLeadership;
   }
 
   /**

@@ -2,9 +2,11 @@ package shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.incumbent.jobs.JobQueue;
 import dev.incumbent.jobs.JobRun;
+import dev.incumbent.quarkus.LeaderOnly;
 import dev.incumbent.quarkus.QueuedJob;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.test.QuarkusExtensionTest;
@@ -30,6 +32,7 @@ public class QueueTest {
       Applications.of("quarkus.hibernate-orm.schema-management.strategy=update", Note.class);
 
   static final BlockingQueue<String> RECEIPTS = new LinkedBlockingQueue<>();
+  static final BlockingQueue<String> REJECTIONS = new LinkedBlockingQueue<>();
 
   @Inject JobQueue queue;
   @Inject Event<Ended> ended;
@@ -71,6 +74,13 @@ public class QueueTest {
     assertThat(List.of("rolled back", "new")).noneMatch(it -> queue.find("later", it).isPresent());
   }
 
+  @Test
+  void aHandlerCannotCallALeadersMethod() throws InterruptedException {
+    queue.enqueue("leading");
+
+    assertThat(REJECTIONS.take()).contains("its caller is a job");
+  }
+
   private void add(String key) {
     queue.enqueueOrReplace("later", key);
   }
@@ -93,10 +103,22 @@ public class QueueTest {
     }
   }
 
+  @ApplicationScoped
+  public static class Feed {
+    @LeaderOnly("feed")
+    void refresh() {}
+  }
+
   /** Nothing injects it. */
   @ApplicationScoped
   public static class Handlers {
     @Inject JobQueue queue;
+    @Inject Feed feed;
+
+    @QueuedJob(name = "leading")
+    void leading() {
+      REJECTIONS.add(String.valueOf(catchThrowable(feed::refresh)));
+    }
 
     @QueuedJob(name = "pay", backoff = "${backoff:100ms}")
     @Transactional
