@@ -45,7 +45,7 @@ final class FailedPromotions {
   static Optional<Finding> judge(List<ElectionView> elections, Instant now) {
     List<ElectionView> blocked =
         elections.stream()
-            .filter(it -> it.conditions().failedPromotion().isPresent())
+            .filter(FailedPromotions::hasFailedClaim)
             .sorted(Comparator.comparing(FailedPromotions::failedAt))
             .toList();
     if (blocked.isEmpty()) {
@@ -58,6 +58,11 @@ final class FailedPromotions {
             .formatted(last.election(), others, ConditionsText.brief(last));
     Grade grade = failedAt(last).plus(RECENT).isAfter(now) ? Grade.FAIL : Grade.WARN;
     return Optional.of(new Finding(Check.FENCE, grade, detail, REMEDY));
+  }
+
+  /** A grant that came too late fails without a detail, and without having met a fence. */
+  private static boolean hasFailedClaim(ElectionView election) {
+    return election.conditions().failedPromotion().filter(it -> !it.detail().isEmpty()).isPresent();
   }
 
   private static Instant failedAt(ElectionView election) {

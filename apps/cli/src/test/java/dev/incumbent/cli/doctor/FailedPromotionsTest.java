@@ -26,12 +26,21 @@ class FailedPromotionsTest {
         .contains("'orders' and 1 more", "stale token");
   }
 
+  @Test
+  void aGrantThatCameTooLateBlamesNoFence() {
+    assertThat(FailedPromotions.judge(List.of(failed("late", 60, "")), NOW)).isEmpty();
+  }
+
   private static ElectionView failed(String name, long secondsAgo) {
+    return failed(name, secondsAgo, "stale token");
+  }
+
+  private static ElectionView failed(String name, long secondsAgo, String detail) {
     var promotion =
         new Conditions.FailedPromotion(
             new FencingToken(1),
             new CandidateName("anna"),
-            "stale token",
+            detail,
             NOW.minusSeconds(secondsAgo).toEpochMilli());
     var conditions =
         new Conditions(
