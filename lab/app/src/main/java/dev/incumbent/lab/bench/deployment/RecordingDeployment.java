@@ -74,6 +74,8 @@ abstract class RecordingDeployment implements Deployment {
   /** Starts all processes, and returns when a candidate leads. */
   final void start() throws InterruptedException {
     startServers();
+    // Before the first grant, which a stall of the new nodes can outlast.
+    nodeMonitor = Optional.of(new NodeMonitor(uri, history));
     coordinator
         .elections()
         .observe(List.of(BenchCandidate.ELECTION), CoordinatorEventRecorder.to(history));
@@ -81,7 +83,6 @@ abstract class RecordingDeployment implements Deployment {
       candidates.add(startCandidate(slot, 1));
     }
     var _ = candidates.awaitLeader(0);
-    nodeMonitor = Optional.of(new NodeMonitor(uri, history));
   }
 
   private CandidateProcess startCandidate(int slot, int incarnation) {
