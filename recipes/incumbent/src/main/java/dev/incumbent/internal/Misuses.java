@@ -89,14 +89,6 @@ public final class Misuses {
     }
   }
 
-  /** Logs one warning, in which {@code %s} lists the names that have not had it yet. */
-  public void warnOnceOfEach(Class<?> annotation, List<String> names, String cause) {
-    List<String> added = names.stream().filter(it -> warnings.add(List.of(cause, it))).toList();
-    if (!added.isEmpty()) {
-      warnOnce(annotation, cause.formatted(String.join(", ", added)));
-    }
-  }
-
   public List<WorkProblem> problems() {
     // Concurrent reports can pass the limit together.
     return problems.stream().limit(MAX_MISUSES).toList();
