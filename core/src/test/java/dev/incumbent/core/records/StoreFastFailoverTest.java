@@ -23,6 +23,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** L-1 with liveness locks, in virtual time. */
 final class StoreFastFailoverTest {
@@ -173,6 +174,31 @@ final class StoreFastFailoverTest {
     long after = standby.probes();
     world.run(1_000);
     assertThat(standby.probes()).isEqualTo(after);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void l1_aQueuesSlotIsProbedSlowlyUntilAnotherElectionIsWatched(boolean joinsAnother) {
+    StoreClient leader = leader();
+    StoreClient standby = world.client("standby");
+    standby.open();
+    ElectionName slot = new ElectionName("shop/queue/member/1");
+    for (StoreClient client : List.of(leader, standby)) {
+      client.request(campaign(slot, "it", client == leader));
+      world.run(100);
+    }
+    long before = standby.probes();
+    world.run(15_000);
+    assertThat(standby.probes() - before).isBetween(9L, 10L);
+    if (joinsAnother) {
+      standby.request(campaign(StoreWorld.ELECTION, "it", false));
+      world.run(100);
+    }
+
+    kill(leader);
+
+    long slowMillis = joinsAnother ? 0 : CrashDetector.SLOW_PROBE_NANOS / StoreWorld.MILLI;
+    assertThat(millisUntilLeads(standby)).isBetween(GRACE_MILLIS, FAST_MILLIS + slowMillis);
   }
 
   /** Returns a standby that has replaced a killed leader, which also led another election. */
