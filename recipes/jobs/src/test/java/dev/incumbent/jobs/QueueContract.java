@@ -34,7 +34,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** What must hold for queued jobs on every database. */
@@ -132,10 +132,11 @@ abstract class QueueContract extends JobsFixture {
     assertThat(effects()).containsExactly("slow");
   }
 
-  /** The longer attempts outlast a turn, and a candidate's wait for a thread. */
+  /** The longer times outlast a turn, and a candidate's wait for a thread. */
   @ParameterizedTest
-  @ValueSource(ints = {50, 1_500})
-  void aBacklogAndAScheduledJobShareTheOnlyThread(int attemptMillis) throws Exception {
+  @CsvSource({"50, 2500", "1500, 0"})
+  void aBacklogAndAScheduledJobShareTheOnlyThread(int attemptMillis, int runMillis)
+      throws Exception {
     Jobs jobs = worker("a", it -> it.maxConcurrentRuns(1));
     StringBuffer order = new StringBuffer();
     jobs.queue().enqueue("pay");
@@ -150,7 +151,12 @@ abstract class QueueContract extends JobsFixture {
         });
     Await.until(started);
 
-    jobs.schedule(JobDefinition.of("tick", "* * * * * *", ZoneOffset.UTC), _ -> order.append('s'));
+    jobs.schedule(
+        JobDefinition.of("tick", "* * * * * *", ZoneOffset.UTC),
+        _ -> {
+          order.append('s');
+          Thread.sleep(runMillis);
+        });
 
     Await.until(order::toString, () -> order.toString().matches(".*s.*\\(\\).*s.*"));
     assertThat(order).doesNotContain("(s");

@@ -17,11 +17,12 @@ public final class RunTurns {
   private final long turnNanos;
 
   private volatile boolean isJobWaiting;
-  private long pauseEndNanos;
+  private boolean isPausing;
+  private long turnStartNanos;
 
   public RunTurns(Duration pollInterval) {
     turnNanos = pollInterval.toNanos() + ELECTION_NANOS;
-    pauseEndNanos = System.nanoTime() - turnNanos;
+    turnStartNanos = System.nanoTime() - turnNanos;
   }
 
   /** A job waits from the poll that finds no thread for it, until none is due. */
@@ -29,12 +30,16 @@ public final class RunTurns {
     isJobWaiting = isJobDue && (isJobWaiting || !isThreadFree);
   }
 
-  /** Call it while the thread is free, so that a pause starts after an attempt of any length. */
+  /**
+   * Call it while the thread is free, so that each side gets its turn after a run of any length.
+   */
   public boolean isQueuesTurn() {
     long now = System.nanoTime();
-    if (isJobWaiting && now - pauseEndNanos >= turnNanos) {
-      pauseEndNanos = now + turnNanos;
+    boolean isOver = now - turnStartNanos >= turnNanos;
+    if (isPausing ? isOver || !isJobWaiting : isOver && isJobWaiting) {
+      isPausing = !isPausing;
+      turnStartNanos = now;
     }
-    return !isJobWaiting || now - pauseEndNanos >= 0;
+    return !isPausing;
   }
 }

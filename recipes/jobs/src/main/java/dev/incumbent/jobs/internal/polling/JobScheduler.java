@@ -66,9 +66,13 @@ public final class JobScheduler implements JobDispatcher.Host {
       watch = new JobWatch(runner.name());
     }
 
+    /** A running job needs a thread only until this replica leads it or stands by. */
     boolean isDue(Reading reading) {
+      boolean hasCandidate =
+          Optional.ofNullable(candidate).filter(it -> !it.isFinished()).isPresent();
       return reading
           .row(runner.name())
+          .filter(it -> !it.isRunning() || !hasCandidate)
           .flatMap(it -> plan().dueAt(it, reading.now()))
           .filter(it -> !it.isAfter(reading.now()))
           .isPresent();
