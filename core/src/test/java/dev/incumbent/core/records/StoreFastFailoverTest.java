@@ -35,6 +35,11 @@ final class StoreFastFailoverTest {
   private StoreWorld world = new StoreWorld();
 
   private static Operation.Campaign campaign(ElectionName election, String name, boolean fast) {
+    return campaign(election, name, fast, Bytes.EMPTY);
+  }
+
+  private static Operation.Campaign campaign(
+      ElectionName election, String name, boolean fast, Bytes metadata) {
     return new Operation.Campaign(
         election,
         new CandidateName(name),
@@ -42,7 +47,7 @@ final class StoreFastFailoverTest {
         Revocation.ON_SUSPICION,
         List.of("db"),
         "",
-        Bytes.EMPTY,
+        metadata,
         false,
         0,
         fast);
@@ -199,6 +204,22 @@ final class StoreFastFailoverTest {
 
     long slowMillis = joinsAnother ? 0 : CrashDetector.SLOW_PROBE_NANOS / StoreWorld.MILLI;
     assertThat(millisUntilLeads(standby)).isBetween(GRACE_MILLIS, FAST_MILLIS + slowMillis);
+  }
+
+  @Test
+  void l1_theSlotOfAShardGroupNamedQueueIsProbedAsUsual() {
+    StoreClient leader = leader();
+    StoreClient standby = world.client("standby");
+    standby.open();
+    ElectionName slot = new ElectionName("queue/member/1");
+    for (StoreClient client : List.of(leader, standby)) {
+      client.request(campaign(slot, "it", client == leader, Bytes.utf8("8 shards")));
+      world.run(100);
+    }
+
+    kill(leader);
+
+    assertThat(millisUntilLeads(standby)).isLessThanOrEqualTo(FAST_MILLIS);
   }
 
   /** Returns a standby that has replaced a killed leader, which also led another election. */
