@@ -144,7 +144,13 @@ final class TransactionTasks {
   /** Like {@link #note(String)}, for a thread whose lineage is known. */
   boolean note(Lineage own, String sql) throws SQLException {
     managed = Lineage.NONE;
-    if ((own.isEmpty() && lineage.isEmpty()) || SqlCommands.onlyRollsBack(sql)) {
+    if (own.isEmpty() && lineage.isEmpty()) {
+      return false;
+    } else if (SqlCommands.onlyRollsBack(sql)) {
+      if (!SqlCommands.endsTransaction(sql)) {
+        // A refusal has removed the savepoint. PostgreSQL would be left in a failed transaction.
+        transaction.requireNotRefused();
+      }
       return false;
     }
     own.noteStatement(() -> SqlCommands.isPureQuery(sql));
