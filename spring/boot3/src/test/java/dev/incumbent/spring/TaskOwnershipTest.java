@@ -368,7 +368,9 @@ class TaskOwnershipTest extends TaskFixture {
     var _ = handOver();
 
     for (int i = 0; i < 40; i++) {
-      calls.forEach(Supplier::get);
+      for (Supplier<?> call : calls) {
+        var _ = call.get();
+      }
     }
 
     assertThat(task).hasSize(80).startsWith(STORED, STORED).filteredOn(STORED::equals).hasSize(2);
