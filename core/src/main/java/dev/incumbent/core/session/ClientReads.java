@@ -208,25 +208,24 @@ final class ClientReads {
     pump();
   }
 
-  boolean answered(ServerMessage.ReadAnswer message) {
+  void answered(ServerMessage.ReadAnswer message) {
     Pending read = pending.get(message.id());
     if (read == null) {
-      return false;
+      return;
     }
     if (message.answer() instanceof Answer.Piece(Bytes piece) && piece.length() > 0) {
       step.act(new ClientAction.ReadPiece(read.ask.call(), read.receivedBytes, piece));
       read.receivedBytes += piece.length();
       startTimeout(read);
-      return true;
+      return;
     }
     if (read.triesNextForm(message.answer())) {
       forget(read);
       send(read);
-      return true;
+      return;
     }
     remove(read);
     read.sink.answered(message);
-    return true;
   }
 
   /** Retries or fails the read. Returns false if the id is not that of a pending read. */

@@ -204,10 +204,10 @@ final class ClientRequests {
    * A campaign waits for the main node's reply, which is ordered among the session's grants (see
    * {@link CandidacyProtocol}). A former leader's can overtake them. The request is resent anyway.
    */
-  boolean answered(ServerMessage.Response message, boolean isFromMain) {
+  void answered(ServerMessage.Response message, boolean isFromMain) {
     PendingRequest request = find(message.session(), message.sequence());
     if (request == null || (!isFromMain && request.operation() instanceof Operation.Campaign)) {
-      return false;
+      return;
     }
     request.replied(message.result());
     boolean postponed = request.postponement().isPresent();
@@ -216,19 +216,18 @@ final class ClientRequests {
     }
     if (postponed ? !request.isUnwanted() : request.isReissuedAfter(message.result())) {
       reissue(request);
-      return true;
+      return;
     }
     retries.reset();
     remove(request);
     request.sink().answered(message.result());
     pump();
-    return true;
   }
 
-  boolean refused(ServerMessage.RequestRefused message) {
+  void refused(ServerMessage.RequestRefused message) {
     PendingRequest request = find(message.session(), message.sequence());
     if (request == null) {
-      return false;
+      return;
     }
     request.refused();
     Failure failure = message.failure();
@@ -239,7 +238,6 @@ final class ClientRequests {
     } else {
       fail(request, RequestFailures.unknown("the last attempt was rejected: " + failure.message()));
     }
-    return true;
   }
 
   /** Handles the end of the session. A change that was sent in it has an unknown outcome. */

@@ -177,14 +177,14 @@ final class Subscriptions {
         .forEach(s -> reportConnected(s, false));
   }
 
-  boolean resync(ServerMessage.Resync message) {
+  void resync(ServerMessage.Resync message) {
     Subscription subscription = byId.get(message.id());
     if (subscription == null) {
-      return false;
+      return;
     }
     subscription.partialViews.addAll(message.views());
     if (!message.last()) {
-      return true;
+      return;
     }
     List<ElectionView> views = subscription.meant(subscription.partialViews);
     subscription.partialViews = new ArrayList<>();
@@ -197,13 +197,12 @@ final class Subscriptions {
       subscription.mustResync = false;
       step.act(new ClientAction.Resync(subscription.observation, message.at(), views));
     }
-    return newer >= 0;
   }
 
-  boolean happened(ServerMessage.Events message) {
+  void happened(ServerMessage.Events message) {
     Subscription subscription = byId.get(message.id());
     if (subscription == null || !subscription.hasResynced || subscription.position.isEmpty()) {
-      return false;
+      return;
     }
     ElectionEvent.Position last = subscription.position.get();
     List<ElectionEvent> events =
@@ -212,18 +211,17 @@ final class Subscriptions {
             .filter(e -> !subscription.hidden.contains(e.election()))
             .toList();
     if (events.isEmpty()) {
-      return false;
+      return;
     }
     subscription.position = Optional.of(events.getLast().position());
     step.act(new ClientAction.ObservedEvents(subscription.observation, events));
-    return true;
   }
 
   /** Retries a rejected subscription after a delay, at whichever node then leads. */
-  boolean failed(ServerMessage.ReadFailed message) {
+  void failed(ServerMessage.ReadFailed message) {
     Subscription subscription = byId.remove(message.id());
     if (subscription == null) {
-      return false;
+      return;
     }
     if (!subscription.hasWarned) {
       subscription.hasWarned = true;
@@ -233,7 +231,6 @@ final class Subscriptions {
     reportConnected(subscription, false);
     step.timers()
         .setUnlessEarlier(ids.retryTimer(), step.nanos() + RequestIds.RETRY_NANOS, this::pump);
-    return true;
   }
 
   private void move(Subscription subscription) {
