@@ -154,8 +154,8 @@ class SourceMutationsTest {
         3,
         "close: closing a client whose work has returned",
         "session/SessionProtocol",
-        "closed();\n      return;",
-        "return;");
+        "State.CLOSING) {\n      closed();\n      return;",
+        "State.CLOSING) {\n      return;");
   }
 
   @Test
