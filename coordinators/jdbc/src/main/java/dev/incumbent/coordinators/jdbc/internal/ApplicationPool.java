@@ -244,7 +244,9 @@ public final class ApplicationPool {
             call(pool, "getConfiguration.connectionPoolConfiguration.connectionValidator");
         return Optional.ofNullable(validator.getClass().getEnclosingMethod())
             .filter(factory -> factory.getName().equals("defaultValidator"))
-            .map(_ -> "connectionValidator to defaultValidatorWithTimeout");
+            .map(_ ->
+                "connectionValidator to defaultValidatorWithTimeout, or in Quarkus its"
+                    + " jdbc.validation-query-timeout");
       }
       // A query timeout needs a response from the server, so it does not end that wait.
       boolean isMissing =
