@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,9 @@ public final class StartedTasks {
   /** The tasks are ordinary code. Set under this lock, and never cleared. */
   private volatile boolean isDetached;
 
+  /** See {@link #adopt}. */
+  private volatile @Nullable StartedTasks adopter;
+
   /**
    * @param current the leadership that may replace this one once it has ended
    * @param onRejected reports the rejection of a task, and returns an explanation
@@ -59,14 +63,41 @@ public final class StartedTasks {
     return isDetached || (whole != null && whole.isDetached());
   }
 
+  /** Creates a set that belongs to no leadership, and that only {@link #adopt} fills. */
+  public static StartedTasks forAdoption() {
+    return new StartedTasks(Optional::empty, () -> "");
+  }
+
+  /**
+   * Also awaits the tasks that follow the commits of {@code work}, including those that are added
+   * later. Call it before {@link Lineage#detach}, which forgets them.
+   */
+  public void adopt(Leadership work) {
+    for (Leadership it : Lineage.NONE.transform(_ -> Stream.of(work)).leaderships()) {
+      StartedTasks tasks = Lineage.tasks(it);
+      tasks.adopter = this;
+      tasks.snapshot().stream().filter(Submission::followsCommit).forEach(this::add);
+    }
+  }
+
+  private synchronized List<Submission> snapshot() {
+    return new ArrayList<>(submissions);
+  }
+
   synchronized void detach() {
     isDetached = true;
     submissions.clear();
   }
 
-  synchronized void add(Submission task) {
-    if (!isDetached) {
-      submissions.add(task);
+  void add(Submission task) {
+    synchronized (this) {
+      if (!isDetached) {
+        submissions.add(task);
+      }
+    }
+    StartedTasks other = adopter;
+    if (other != null && task.followsCommit()) {
+      other.add(task);
     }
   }
 
@@ -164,10 +195,7 @@ public final class StartedTasks {
 
   /** The conditions are a framework's code, so they run outside this lock. */
   private boolean hasTasks() {
-    List<Submission> all;
-    synchronized (this) {
-      all = new ArrayList<>(submissions);
-    }
+    List<Submission> all = snapshot();
     if (all.stream().anyMatch(it -> it.isAwaited(System.nanoTime()))) {
       return true;
     }

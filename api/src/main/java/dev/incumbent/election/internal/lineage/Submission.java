@@ -22,6 +22,7 @@ public final class Submission {
   private volatile BooleanSupplier isDiscarded = () -> false;
   private volatile long startNanos;
   private volatile boolean hasStarted;
+  private volatile boolean isOver;
 
   Submission(Lineage lineage) {
     this.lineage = lineage;
@@ -44,6 +45,7 @@ public final class Submission {
 
   /** Ends the wait for a task that was rejected, dropped or cancelled. Idempotent. */
   public void discard() {
+    isOver = true;
     lineage.leaderships().forEach(it -> Lineage.tasks(it).remove(this));
   }
 
@@ -59,6 +61,12 @@ public final class Submission {
 
   /** Whether the task has not been given up, by the clock of {@link System#nanoTime}. */
   public boolean isAwaited(long nowNanos) {
-    return !isDiscarded.getAsBoolean() && !(hasStarted && nowNanos - startNanos > MAX_RUN_NANOS);
+    return !isOver
+        && !isDiscarded.getAsBoolean()
+        && !(hasStarted && nowNanos - startNanos > MAX_RUN_NANOS);
+  }
+
+  boolean followsCommit() {
+    return lineage.leaderships().stream().anyMatch(Lineage::isExempt);
   }
 }

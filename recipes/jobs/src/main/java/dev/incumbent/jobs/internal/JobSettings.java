@@ -32,6 +32,7 @@ public record JobSettings(
     int maxConcurrentRuns,
     Semaphore runSlots,
     RunTurns turns,
+    CommitTasks commitTasks,
     int maxElectedAhead,
     int historySize,
     Duration shutdownTimeout,

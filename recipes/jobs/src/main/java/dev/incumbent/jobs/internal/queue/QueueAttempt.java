@@ -6,6 +6,7 @@ import dev.incumbent.election.internal.lineage.Lineage;
 import dev.incumbent.fence.jdbc.internal.connections.CommitActions;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
+import dev.incumbent.jobs.internal.CommitTasks;
 import dev.incumbent.jobs.internal.queue.QueueDispatcher.Claimed;
 import dev.incumbent.jobs.internal.queue.QueueDispatcher.Held;
 import dev.incumbent.jobs.internal.queue.QueuePlan.Change;
@@ -52,6 +53,8 @@ final class QueueAttempt {
     QueueResults results();
 
     QueueReporter reporter();
+
+    CommitTasks commitTasks();
 
     /** The database's time, or in a test the time that this name has reached. */
     long now(Claimed row);
@@ -269,6 +272,7 @@ final class QueueAttempt {
         handler.hung.add(own.code());
         host.reporter().leftBehind(claimed.getFirst().row());
       }
+      host.commitTasks().add(handler.name(), leadership);
       if (hasSucceeded(own, ending)) {
         Lineage.detach(leadership);
         handler.successes.add(age());

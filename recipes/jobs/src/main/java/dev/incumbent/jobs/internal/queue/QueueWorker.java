@@ -10,6 +10,7 @@ import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.jobs.JobListener;
 import dev.incumbent.jobs.QueueInfo;
+import dev.incumbent.jobs.internal.CommitTasks;
 import dev.incumbent.jobs.internal.JobHold;
 import dev.incumbent.jobs.internal.JobSettings;
 import dev.incumbent.jobs.internal.ShutdownSafeLog;
@@ -502,6 +503,11 @@ public final class QueueWorker {
     @Override
     public QueueReporter reporter() {
       return reporter;
+    }
+
+    @Override
+    public CommitTasks commitTasks() {
+      return settings.commitTasks();
     }
 
     @Override

@@ -342,6 +342,7 @@ public final class JobRunner {
       found =
           commits.find(dependsOnCommits(run, cause.end()), () -> !cancelled && !mayHaveSucceeded);
     }
+    settings.commitTasks().add(plan.job().name(), run.leadership());
     RunRecord result =
         ending == Ending.RETURNED && !transactional
             ? Runs.succeeded(run.record(), run.now())
