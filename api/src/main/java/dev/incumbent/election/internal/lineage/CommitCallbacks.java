@@ -75,11 +75,13 @@ public final class CommitCallbacks {
     if (callbacks == null && work.leaderships().stream().noneMatch(Lineage::isExempt)) {
       return work;
     }
-    List<String> stack =
-        StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-            .walk(all -> all.map(CommitCallbacks::methodOf).toList());
     List<String> step =
-        stack.stream().takeWhile(it -> CALLERS.stream().noneMatch(it::startsWith)).toList();
+        StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+            .walk(
+                all -> all.takeWhile(it -> !isCaller(it)).map(CommitCallbacks::methodOf).toList());
+    boolean isInCallback =
+        StackWalker.getInstance(StackWalker.Option.DROP_METHOD_INFO)
+            .walk(all -> all.anyMatch(CommitCallbacks::isCaller));
     Set<Integer> chain = new HashSet<>(work.chain);
     // Without repeated frames, a program has finitely many steps.
     int id = step.stream().distinct().toList().hashCode();
@@ -89,7 +91,7 @@ public final class CommitCallbacks {
     }
     List<GrantId> committed =
         Stream.iterate(callbacks, Objects::nonNull, it -> it.outer)
-            .filter(_ -> step.size() < stack.size())
+            .filter(_ -> isInCallback)
             .flatMap(it -> it.committed.stream())
             .toList();
     return work.withChain(chain)
@@ -116,6 +118,10 @@ public final class CommitCallbacks {
 
   private static Lineage withoutExemptions(Lineage work) {
     return work.transform(all -> all.map(RememberedLeadership::withoutExemption));
+  }
+
+  private static boolean isCaller(StackWalker.StackFrame frame) {
+    return CALLERS.stream().anyMatch(frame.getClassName()::startsWith);
   }
 
   /** With its parameters where they can be loaded, because listeners are often overloads. */
