@@ -22,6 +22,8 @@ public final class Submission {
   private volatile BooleanSupplier isDiscarded = () -> false;
   private volatile long startNanos;
   private volatile boolean hasStarted;
+
+  /** For a set that has adopted the task, which {@link #discard} does not reach. */
   private volatile boolean isOver;
 
   Submission(Lineage lineage) {
