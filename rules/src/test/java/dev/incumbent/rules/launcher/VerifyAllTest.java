@@ -146,7 +146,7 @@ class VerifyAllTest {
     assertThat(checkout.builds()).isEqualTo(builds);
     assertThat(first.out()).endsWith(second.out());
     assertThat(second.out()).isEqualTo(verify("--table").out());
-    assertThat(second.out()).endsWith("18 of 18 steps have passed on these sources.\n");
+    assertThat(second.out()).endsWith("19 of 19 steps have passed on these sources.\n");
     assertThat(row(second, "h2.long"))
         .matches("passed 0:00:\\d\\d - 3 passed, 0 failed, 0 skipped");
     assertThat(builds.get(1)).contains("-pl api ", "only=h2 ", "left.out=long,bench");
@@ -201,7 +201,7 @@ class VerifyAllTest {
 
     assertThat(checkout.builds()).hasSize(3);
     assertThat(row(run, "h2.short")).startsWith("not run (passed on other sources: - in 0:00:");
-    assertThat(run.out()).endsWith("1 of 18 steps have passed on these sources.\n");
+    assertThat(run.out()).endsWith("1 of 19 steps have passed on these sources.\n");
   }
 
   @Test
@@ -214,7 +214,7 @@ class VerifyAllTest {
 
     assertThat(row(table, "fast")).startsWith("not run");
     assertThat(row(table, "sqlite.short")).startsWith("not run");
-    assertThat(table.out()).endsWith("\n3 of 18 steps have passed on these sources.\n");
+    assertThat(table.out()).endsWith("\n3 of 19 steps have passed on these sources.\n");
     assertThat(checkout.builds()).hasSize(5 + 2).last().asString().contains("only=sqlite");
   }
 
