@@ -29,13 +29,14 @@ import net.bytebuddy.pool.TypePool;
  *
  * <p>The property {@code steps} lists methods of the supervisor as {@code Class.method}. They throw
  * an {@link Error} once each, in that order. With the property {@code beside}, the methods are in
- * that class's package instead, and run out of heap. The property {@code memory} names a {@link
- * Shortage}.
+ * that class's package instead, and run out of heap. A step that starts with {@code after:} only
+ * has to be called, at any time. The property {@code memory} names a {@link Shortage}.
  */
 public final class FaultyMain {
   private static final File TRIGGER = new File(System.getProperty("trigger"));
   private static final String BESIDE = System.getProperty("beside", StopCause.class.getName());
   private static final String PACKAGE = BESIDE.substring(0, BESIDE.lastIndexOf('.') + 1);
+  private static final String AFTER = "after:";
   private static final Queue<String> STEPS = new ArrayDeque<>();
   private static final System.Logger LOG = System.getLogger("dev.incumbent.test");
 
@@ -120,7 +121,7 @@ public final class FaultyMain {
     ClassFileLocator files = ClassFileLocator.ForClassLoader.ofSystemLoader();
     Map<String, List<String>> methods =
         STEPS.stream()
-            .map(step -> step.split("\\.", -1))
+            .map(step -> step.replace(AFTER, "").split("\\.", -1))
             .collect(groupingBy(it -> it[0], mapping(it -> it[1], toList())));
     for (Map.Entry<String, List<String>> type : methods.entrySet()) {
       String[] names = type.getValue().toArray(String[]::new);
@@ -138,7 +139,9 @@ public final class FaultyMain {
 
   @Advice.OnMethodEnter(inline = false)
   public static synchronized void enter(@Advice.Origin("#t.#m") String method) {
-    if (method.equals(PACKAGE + STEPS.peek()) && TRIGGER.exists()) {
+    if (method.replace(PACKAGE, AFTER).equals(STEPS.peek())) {
+      STEPS.remove();
+    } else if (method.equals(PACKAGE + STEPS.peek()) && TRIGGER.exists()) {
       String step = STEPS.remove();
       if (System.getProperty("beside") != null) {
         allocateTooMuch();

@@ -35,6 +35,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("cli")
 @ExtendWith(ClassArchive.class)
 final class HaltTest {
+  /** The command can run before the loop has read its group, without which nothing is released. */
+  private static final String ONCE_SUPERVISED = "after:Supervisor.ended ";
+
   @TempDir Path directory;
   private Optional<ProcessHandle> command = Optional.empty();
 
@@ -52,14 +55,14 @@ final class HaltTest {
         "WatchdogChannel.send"
       })
   void killsTheCommandAndThenReleasesAfterAnErrorInTheLoop(String steps) throws Exception {
-    try (RunProcess run = startRun("-Dsteps=" + steps)) {
+    try (RunProcess run = startRun("-Dsteps=" + ONCE_SUPERVISED + steps)) {
       awaitCommand();
       trigger();
 
       assertThat(run.exitCode()).as(run.text()).isEqualTo(125);
       assertThat(run.text()).contains("injected in " + steps);
       assertThat(isCommandAlive()).isFalse();
-      assertThat(isHeld()).isFalse();
+      assertThat(isHeld()).as(run.text()).isFalse();
     }
   }
 
@@ -78,7 +81,7 @@ final class HaltTest {
         "Supervisor.extend Supervisor.close"
       })
   void haltsWithoutReleasingAfterAnError(String steps) throws Exception {
-    try (RunProcess run = startRun("-Dsteps=" + steps)) {
+    try (RunProcess run = startRun("-Dsteps=" + ONCE_SUPERVISED + steps)) {
       awaitCommand();
       trigger();
 
