@@ -15,8 +15,8 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
- * Runs the untagged tests of the given classes, and returns the conditions that hold in each one
- * that passes. It runs beside the instrumented classes.
+ * Runs the short tests of the given classes, and returns the conditions that hold in each one that
+ * passes. It runs beside the instrumented classes.
  */
 public final class UnitTests implements Function<List<String>, Map<String, BitSet>> {
   static final String PACKAGE = "dev.incumbent.core.";
@@ -51,7 +51,7 @@ public final class UnitTests implements Function<List<String>, Map<String, BitSe
           .execute(
               LauncherDiscoveryRequestBuilder.request()
                   .selectors(selectors.toList())
-                  .filters(TagFilter.includeTags("none()"))
+                  .filters(TagFilter.excludeTags("long"))
                   .build(),
               listener);
     } finally {
