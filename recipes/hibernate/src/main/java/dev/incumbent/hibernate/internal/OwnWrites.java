@@ -211,9 +211,13 @@ final class OwnWrites implements Synchronization {
     }
   }
 
-  /** Another writer can change a collection despite the row lock. */
+  /**
+   * Another writer can change a collection despite the row lock. A back reference is unloaded only
+   * in the current values: its known value can be a marker, which Hibernate 7.4 cannot copy.
+   */
   private static boolean mayBeAltered(EntityState state, int i, @Nullable Object value) {
     return value != UNLOADED
+        && state.current[i] != UNLOADED
         && !(value instanceof Blob || value instanceof Clob)
         && !state.types[i].isCollectionType()
         && EntityState.collections(state.types[i], value).isEmpty();
