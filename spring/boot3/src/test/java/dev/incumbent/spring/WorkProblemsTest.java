@@ -130,7 +130,7 @@ class WorkProblemsTest {
       try {
         a.bean(Work.class).hang("relay").giveUp("the database failed over");
         ElectionCandidate mail = a.bean(LeaderElections.class).candidate("mail");
-        Await.until(mail::isSuspended);
+        Await.until(() -> mail.isSuspended() && !a.leads("mail"));
 
         // The watch would suspend it again within a second.
         synchronized (a.bean(LeaderElections.class).watch()) {
