@@ -228,16 +228,16 @@ class DashboardFailuresTest {
     assertThat(advice).containsText("All 6 of these instants have succeeded");
   }
 
-  private void failLongAgo() throws SQLException {
+  private void failLongAgo(String state, String detail) throws SQLException {
     deploy("invoices");
     record("invoices", 1, 2, "succeeded", "");
-    record("invoices", 3, 3, "unknown", "long ago");
+    record("invoices", 3, 3, state, detail);
     record("invoices", 4, 60, "succeeded", "");
   }
 
   @Test
   void aJobsPageShowsAnOldFailureAfterAGap() throws Exception {
-    failLongAgo();
+    failLongAgo("unknown", "long ago");
     page.navigate(ui.url() + "#election?name=job/invoices");
     assertThat(page.locator(".runs tbody tr:nth-child(n + 20)"))
         .containsText(
@@ -246,12 +246,13 @@ class DashboardFailuresTest {
 
   @Test
   void theOfferedHistoryShowsAnOldFailureAlsoAfterFurtherRuns() throws Exception {
-    failLongAgo();
+    String cancelled = "Cancelled by an operator.";
+    failLongAgo("failed", cancelled);
     page.navigate(ui.url() + "#failures");
-    assertThat(page.locator(".run")).containsText("long ago");
+    assertThat(page.locator(".run")).containsText(cancelled);
     page.getByText("Pause refresh").click();
     record("invoices", 61, 130, "succeeded", "");
-    Assertions.assertThat(follow(page.locator(".run code"))).endsWith("long ago\n");
+    Assertions.assertThat(follow(page.locator(".run code"))).endsWith(cancelled + "\n");
   }
 
   private void failManyJobs() throws SQLException {

@@ -133,8 +133,11 @@ class DashboardOnCallTest {
     page.getByText("See the recent failures").click();
     assertThat(page.locator(".run .badge"))
         .hasText(new String[] {"Failed", "Cancelled", "Missed", "Unknown", "Failed"});
-    assertThat(page.locator("code:has-text('jobs run')"))
-        .hasText("incumbent jobs run invoices --for " + NIGHT);
+    Locator offered = page.locator("code:has-text('jobs run')");
+    String failed = "incumbent jobs run invoices --for " + NIGHT;
+    String unknown = "incumbent jobs run invoices --for " + NIGHT.plusSeconds(3_600);
+    assertThat(offered).hasText(new String[] {unknown, failed});
+    assertThat(item("no result")).containsText("Check its effects");
     assertThat(page.locator(".reach"))
         .containsText(Pattern.compile("since Feb 2[89].* of job/invoices"));
     assertThat(page.locator("main")).not().containsText("Sesame");
@@ -143,7 +146,7 @@ class DashboardOnCallTest {
 
     follow(item("<img src=x>"));
     assertThat(item("<img src=x>")).containsText("This instant succeeded in run 12");
-    assertThat(page.locator("main")).not().containsText("jobs run");
+    assertThat(offered).hasText(unknown);
     page.locator("#search").fill("export");
     assertThat(page.locator(".run")).hasCount(1);
     assertThat(page.locator(".reach")).containsText("the first run of every job");
