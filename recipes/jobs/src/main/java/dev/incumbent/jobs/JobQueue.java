@@ -1,5 +1,7 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.internal.queue.QueueCalls;
 import dev.incumbent.jobs.internal.queue.QueueDatabase;
 import dev.incumbent.jobs.internal.queue.QueueRow.RowId;
